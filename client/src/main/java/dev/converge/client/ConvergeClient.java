@@ -143,42 +143,36 @@ public final class ConvergeClient implements AutoCloseable {
    * once, unless the listener throws or the application resumes from an earlier cursor, for example
    * after a crash.
    *
-   * @param from {@code start}, {@code end} (only events that become final from now on), or a cursor
+   * <p>If compaction has removed events that the listener would miss, the subscription {@linkplain
+   * Subscription#ended ends} with a {@link ProblemException} of status 410. Begin again with {@code
+   * states}.
+   *
+   * @param from {@code start}, {@code oldest} (only the events that compaction has left), {@code
+   *     end} (only events that become final from now on), or a cursor
    * @param listener called by one thread at a time. It may block, which applies backpressure. If it
    *     throws, the event is redelivered after a short delay
    */
   public Subscription feed(String from, Consumer<FeedEvent> listener) {
-    return feed(from, listener, () -> {});
+    return feed(FeedQuery.from(from), entry -> listener.accept(entry.event()));
   }
 
   /**
-   * Works like {@link #feed(String, Consumer)}, for a consumer that needs the complete history.
-   *
-   * @param truncated called, possibly several times, if a subscription from {@code start} skips
-   *     events that compaction has removed. The consumer must then begin with {@code states}
-   */
-  public Subscription feed(String from, Consumer<FeedEvent> listener, Runnable truncated) {
-    return feed(FeedQuery.from(from), entry -> listener.accept(entry.event()), truncated);
-  }
-
-  /**
-   * Works like {@link #feed(String, Consumer, Runnable)} for one partition, so that several
-   * consumers can work in parallel. Each partition has its own cursors.
+   * Works like {@link #feed(String, Consumer)} for one partition, so that several consumers can
+   * work in parallel. Each partition has its own cursors.
    *
    * @param partition from 0; a cluster without partitions has only partition 0
    */
-  public Subscription feed(
-      int partition, String from, Consumer<FeedEvent> listener, Runnable truncated) {
+  public Subscription feed(int partition, String from, Consumer<FeedEvent> listener) {
     String query = "from=" + Transport.segment(from) + "&partition=" + partition;
-    return followFeed(query, entry -> listener.accept(entry.event()), truncated);
+    return followFeed(query, entry -> listener.accept(entry.event()));
   }
 
-  /** Works like {@link #feed(String, Consumer, Runnable)}, with a filter or with states. */
-  public Subscription feed(FeedQuery query, Consumer<FeedEntry> listener, Runnable truncated) {
-    return followFeed(query.text(), listener, truncated);
+  /** Works like {@link #feed(String, Consumer)}, with a filter or with states. */
+  public Subscription feed(FeedQuery query, Consumer<FeedEntry> listener) {
+    return followFeed(query.text(), listener);
   }
 
-  private Subscription followFeed(String query, Consumer<FeedEntry> listener, Runnable truncated) {
+  private Subscription followFeed(String query, Consumer<FeedEntry> listener) {
     return EventReader.start(
         transport,
         "/v1/feed",
@@ -186,8 +180,6 @@ public final class ConvergeClient implements AutoCloseable {
         (name, node) -> {
           if (name.isEmpty()) {
             listener.accept(new FeedEntry(node));
-          } else if (name.equals("truncated")) {
-            truncated.run();
           }
         });
   }
@@ -197,7 +189,8 @@ public final class ConvergeClient implements AutoCloseable {
    * process events in batches, or to read fields that {@link FeedEvent} omits.
    *
    * @param type the entity type, or an empty string for all types
-   * @param from {@code start}, {@code end}, or a cursor such as {@code next} of the previous page
+   * @param from {@code start}, {@code oldest}, {@code end}, or a cursor such as {@code next} of the
+   *     previous page
    * @param limit the number of events, which a page exceeds only to complete a batch
    */
   public CompletionStage<JsonNode> feedPage(String type, String from, int limit) {

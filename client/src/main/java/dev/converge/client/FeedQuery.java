@@ -19,8 +19,8 @@ public final class FeedQuery {
   /**
    * Returns a query for all types and partitions.
    *
-   * @param from {@code start}, {@code end}, a cursor, or {@code states} for the state of every
-   *     entity and then the later events
+   * @param from {@code start}, {@code oldest}, {@code end}, a cursor, or {@code states} for the
+   *     state of every entity and then the later events
    */
   public static FeedQuery from(String from) {
     return new FeedQuery(from, "", ALL, false);

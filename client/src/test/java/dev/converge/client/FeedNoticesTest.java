@@ -14,11 +14,11 @@ class FeedNoticesTest {
   private static final String STREAM =
       """
       event: truncated
-      id: start
+      id: oldest
       data: {}
 
       event: blocked
-      id: start
+      id: oldest
       data: {"heldBackBy":["node-1"],"blocked":"upgrade this node"}
 
       id: c1
@@ -27,16 +27,23 @@ class FeedNoticesTest {
       """;
 
   @Test
-  void aTruncatedFeedAndAnUnreadableEventReachTheListeners() throws Exception {
+  void anUnreadableEventReachesTheListener() throws Exception {
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();
     try (FakeNode node = new FakeNode(FakeNode.streams(STREAM));
         ConvergeClient client = ConvergeClient.builder().nodes(List.of(node.url())).build()) {
-      client.feed(
-          "start",
-          event -> heard.add(event.decision() + " " + event.hasEffect()),
-          () -> heard.add("truncated"));
-      assertThat(heard.poll(30, TimeUnit.SECONDS)).isEqualTo("truncated");
+      client.feed("oldest", event -> heard.add(event.decision() + " " + event.hasEffect()));
       assertThat(heard.poll(30, TimeUnit.SECONDS)).isEqualTo("unreadable false");
+    }
+  }
+
+  @Test
+  void aSubscriptionFromACompactedStartEnds() throws Exception {
+    try (FakeNode node = new FakeNode(FakeNode.says(410, "{\"status\":410}"));
+        ConvergeClient client = ConvergeClient.builder().nodes(List.of(node.url())).build()) {
+      assertThat(client.feed("start", event -> {}).ended())
+          .failsWithin(30, TimeUnit.SECONDS)
+          .withThrowableThat()
+          .withCauseInstanceOf(ProblemException.class);
     }
   }
 
@@ -68,8 +75,7 @@ class FeedNoticesTest {
                       + " "
                       + entry.event().hasEffect()
                       + " "
-                      + entry.state().orElseThrow()),
-          () -> {});
+                      + entry.state().orElseThrow()));
       assertThat(heard.poll(30, TimeUnit.SECONDS)).isEqualTo("true false 1");
       assertThat(heard.poll(30, TimeUnit.SECONDS)).isEqualTo("false true 2");
     }
@@ -84,7 +90,7 @@ class FeedNoticesTest {
 
       node.script = FakeNode.streams(STREAM);
       BlockingQueue<FeedEvent> heard = new LinkedBlockingQueue<>();
-      client.feed(3, "start", heard::add, () -> {});
+      client.feed(3, "start", heard::add);
       assertThat(heard.poll(30, TimeUnit.SECONDS)).isNotNull();
       assertThat(node.asked).contains("GET /v1/feed?from=start&partition=3");
     }

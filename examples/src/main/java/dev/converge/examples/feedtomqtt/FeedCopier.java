@@ -29,7 +29,8 @@ record FeedCopier(Broker broker, ConvergeClient cluster, PrintWriter out) {
   /**
    * Publishes events until the broker fails or the feed rejects the cursor.
    *
-   * @param from a cursor, {@code start} or {@code end}; empty to resume after the retained event
+   * @param from a cursor, {@code start}, {@code oldest} or {@code end}; empty to resume after the
+   *     retained event
    */
   void run(Optional<String> from) throws InterruptedException {
     try (FeedTopic topic = new FeedTopic(broker, "copier")) {

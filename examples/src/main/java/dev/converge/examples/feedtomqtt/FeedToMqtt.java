@@ -47,7 +47,7 @@ public final class FeedToMqtt implements ExampleMain {
       names = "--from",
       paramLabel = "CURSOR",
       description =
-          "Initial feed position: start, end or an event's cursor. Use on the first run only. Requires --broker.")
+          "Initial feed position: start, oldest, end or an event's cursor. Use on the first run only. Requires --broker.")
   private @Nullable String from;
 
   @Option(

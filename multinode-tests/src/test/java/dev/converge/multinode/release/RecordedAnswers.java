@@ -59,8 +59,10 @@ final class RecordedAnswers {
     for (JsonNode then : answers) {
       String path = then.path("path").asText();
       if (paths.test(path) && then.path("nodes").valueStream().anyMatch(n -> n.asInt() == node)) {
+        // A reader that accepts the loss of compacted events now has to ask for that.
+        String from = path.matches("feed\\?limit=\\d+") ? "&from=oldest" : "";
         Map<String, String> missing =
-            Answers.missing(then.path("answer"), Answers.of(http, "/v1/" + path));
+            Answers.missing(then.path("answer"), Answers.of(http, "/v1/" + path + from));
         if (release == Release.FIRST) {
           // Node 1 has archived these 120 events; the release said that their history begins at 0.
           missing.remove("/body/truncatedBefore", "was 0, is 120");

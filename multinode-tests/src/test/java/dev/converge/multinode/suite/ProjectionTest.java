@@ -123,7 +123,8 @@ class ProjectionTest extends ProjectionScenario {
   }
 
   private boolean isCompacted(int node) {
-    JsonNode page = cluster.node(node).http().get("/v1/feed?limit=5000").expectSuccess().body();
+    JsonNode page =
+        cluster.node(node).http().get("/v1/feed?from=oldest&limit=5000").expectSuccess().body();
     return page.path("truncated").asBoolean()
         && page.path("end").asBoolean()
         && Collections.frequency(page.findValuesAsText("id"), HOT) < SNAPSHOT_EVENTS;

@@ -234,7 +234,9 @@ final class FeedPageBuilder {
 
   ResultWithStates build() {
     boolean atEnd = isCut ? blocked != null : rows.atEnd();
-    Page page = new Page(events, erasures, isCut ? next : rows.next(), atEnd, truncated);
+    // A reader that has not moved keeps its choice between the start and the oldest event.
+    FeedCursor end = isCut || rows.next().last() == null ? next : rows.next();
+    Page page = new Page(events, erasures, end, atEnd, truncated);
     return new ResultWithStates(new Result(page, unreadable, blocked), states);
   }
 }

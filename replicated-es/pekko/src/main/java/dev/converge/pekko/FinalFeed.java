@@ -94,8 +94,8 @@ public final class FinalFeed {
    * @param erasures the erasures, in feed order
    * @param next the cursor for the next page
    * @param atEnd whether this node currently has nothing more to deliver
-   * @param truncated whether compaction has removed events that this reader, which began at the
-   *     start of the feed, has not received. Once the reader has caught up, it must load the
+   * @param truncated whether compaction has removed events that this reader, which began at {@link
+   *     FeedCursor#OLDEST}, has not received. Once the reader has caught up, it must load the
    *     entities' states
    */
   public record Page(

@@ -66,7 +66,7 @@ class FeedOverTimeTest {
   }
 
   @Test
-  void a_reader_from_start_passes_the_holes_at_any_node_and_later_holes_are_an_error() {
+  void a_reader_from_the_oldest_event_passes_the_holes_at_any_node_and_later_holes_are_an_error() {
     Node n1 = cluster.start("n1", Notes.TYPE, LEDGER);
     Node n2 = cluster.start("n2", Notes.TYPE, LEDGER);
     List<String> notes = new ArrayList<>();
@@ -81,7 +81,10 @@ class FeedOverTimeTest {
     checkpoint(cluster, n2, LEDGER, 40);
     assertThat(compact(n2)).as("the nodes compact at different places").isEqualTo(40);
 
-    Page page = page(n1, FeedCursor.START, 10);
+    assertThatThrownBy(() -> page(n1, FeedCursor.START, 10))
+        .hasCauseInstanceOf(FeedGoneException.class)
+        .hasMessageContainingAll("'states'", "'oldest'");
+    Page page = page(n1, FeedCursor.OLDEST, 10);
     assertThat(page.truncated()).isTrue();
     List<String> read = new ArrayList<>(ids(page));
     for (int i = 0; !page.atEnd(); i++) {
@@ -120,9 +123,9 @@ class FeedOverTimeTest {
     Result result = read(node, cursor, entity -> true);
     assertThat(result.unreadable()).hasSize(10).allMatch(one -> one.reason().contains("compacted"));
     assertThat(result.page().atEnd()).isTrue();
-    Result fromStart = read(node, FeedCursor.START, entity -> true);
-    assertThat(fromStart.page().truncated()).isTrue();
-    assertThat(fromStart.unreadable()).isEmpty();
+    Result remaining = read(node, FeedCursor.OLDEST, entity -> true);
+    assertThat(remaining.page().truncated()).isTrue();
+    assertThat(remaining.unreadable()).isEmpty();
   }
 
   @Test

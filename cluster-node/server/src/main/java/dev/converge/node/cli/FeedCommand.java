@@ -33,8 +33,8 @@ final class FeedCommand extends DataCommand {
       names = "--from",
       paramLabel = "POSITION",
       description =
-          "start, end, a cursor, or states for each entity's state followed by the later events."
-              + " Default: ${DEFAULT-VALUE}.")
+          "start, end, a cursor, states for each entity's state followed by the later events, or"
+              + " oldest for the events that remain after a compaction. Default: ${DEFAULT-VALUE}.")
   private String from = "start";
 
   @Option(

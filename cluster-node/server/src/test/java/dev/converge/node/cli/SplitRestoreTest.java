@@ -104,7 +104,7 @@ class SplitRestoreTest {
       api.post("/v1/entities/counter/secret/erase", "{'reason':'request'}").expect(200);
       api.post("/v1/data/color", "{'type':'lwwregister','op':'set','value':'red'}").expect(200);
       cluster.settle();
-      feedCursor = api.get("/v1/feed?from=start&limit=3").json().path("next").asText();
+      feedCursor = api.get("/v1/feed?from=oldest&limit=3").json().path("next").asText();
       // Last, so that the log of most partitions ends with a row that announces further ones.
       api.post("/v1/batch", increments(PARTS)).expect(200);
       backup = shared.resolve("one.backup");
@@ -309,7 +309,7 @@ class SplitRestoreTest {
 
   private static List<String> fedIds(TestApi api, String filter) throws Exception {
     List<String> ids = new ArrayList<>();
-    JsonNode page = api.get("/v1/feed?from=start&limit=10" + filter).json();
+    JsonNode page = api.get("/v1/feed?from=oldest&limit=10" + filter).json();
     while (!page.path("events").isEmpty()) {
       page.path("events").forEach(event -> ids.add(event.path("id").asText()));
       page = api.get("/v1/feed?limit=10&from=" + page.path("next").asText() + filter).json();

@@ -143,7 +143,7 @@ final class Consumers implements AutoCloseable {
   /** Checks that a new reader gets through whatever compaction has left, in the same order. */
   void verifyNewReader(int node) {
     List<Integer> left = new ArrayList<>();
-    readToEnd(node, "start", left);
+    readToEnd(node, "oldest", left);
     assertThat(left).isNotEmpty().endsWith(read.get(read.size() - 1));
     assertThat(read).containsSubsequence(left);
   }

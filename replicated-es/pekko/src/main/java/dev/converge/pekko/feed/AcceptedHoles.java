@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The part of a cursor that began at the start: for each log, the LSN up to which it may pass rows
- * that compaction has removed.
+ * The part of a cursor that began at the oldest event: for each log, the LSN up to which it may
+ * pass rows that compaction has removed.
  *
  * <p>The limits are extra entries of {@link FeedCursor#whole} under reserved names. That leaves the
  * cursor's text form unchanged. An entry is dropped once the reader has passed it.

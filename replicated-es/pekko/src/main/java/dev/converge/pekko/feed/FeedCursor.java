@@ -19,8 +19,15 @@ import org.jspecify.annotations.Nullable;
  *     preserved
  */
 public record FeedCursor(@Nullable FeedPlace last, VersionVector whole) {
-  /** The position before the first event. */
+  /**
+   * The position before the first event. Reading from it fails with a {@link FeedGoneException}
+   * once compaction has removed any event.
+   */
   public static final FeedCursor START = new FeedCursor(null, VersionVector.empty());
+
+  /** The position before the oldest event that remains. Its reader skips the compacted ones. */
+  public static final FeedCursor OLDEST =
+      new FeedCursor(null, VersionVector.empty().with(ReplicaId.of("...old"), 1));
 
   private static final String FORM = "1";
 
@@ -42,7 +49,7 @@ public record FeedCursor(@Nullable FeedPlace last, VersionVector whole) {
    */
   public String text() {
     if (last == null) {
-      return "start";
+      return equals(OLDEST) ? "oldest" : "start";
     }
     StringBuilder plain = new StringBuilder(FORM);
     plain.append(' ').append(last.time().packed());
@@ -61,6 +68,9 @@ public record FeedCursor(@Nullable FeedPlace last, VersionVector whole) {
   public static FeedCursor parse(String text) {
     if (text.equals("start")) {
       return START;
+    }
+    if (text.equals("oldest")) {
+      return OLDEST;
     }
     try {
       String[] parts =

@@ -89,7 +89,7 @@ public final class FinalRows {
    * @param finalTime up to where to read; what is held is asked for after it was known
    * @param floor {origin → LSN} up to which other nodes may have compacted any type
    * @throws FeedGoneException if events behind the cursor have left the journal, other than those
-   *     that a cursor from the start accepts
+   *     that a cursor from the oldest event accepts
    */
   public synchronized Page page(
       FeedCursor from, HybridTimestamp finalTime, VersionVector floor, int limit) {
@@ -99,6 +99,9 @@ public final class FinalRows {
     // After the rows, so that a compaction during the read is noticed.
     VersionVector lastHoles = lastHoles(held);
     VersionVector accepted = accepted(from, held, lastHoles, floor);
+    if (from.equals(FeedCursor.START) && !lastHoles.entries().isEmpty()) {
+      throw startCompacted();
+    }
     checkWhole(from.whole().merge(accepted), lastHoles);
 
     List<FinalRow> rows = new ArrayList<>();
@@ -114,14 +117,17 @@ public final class FinalRows {
   }
 
   /**
-   * Returns how far a cursor may pass holes. On a compacted journal a new reader accepts them in
-   * all that exists now, because compaction continues while it catches up. Otherwise it accepts
-   * those that another node may already have.
+   * Returns how far a cursor may pass holes. On a compacted journal a reader from the oldest event
+   * accepts them in all that exists now, because compaction continues while it catches up.
+   * Otherwise it accepts those that another node may already have.
    */
   private static VersionVector accepted(
       FeedCursor from, VersionVector held, VersionVector lastHoles, VersionVector floor) {
     if (from.last() != null) {
       return AcceptedHoles.of(from, held);
+    }
+    if (!from.equals(FeedCursor.OLDEST)) {
+      return VersionVector.empty();
     }
     return lastHoles.entries().isEmpty() ? floor.meet(held) : held;
   }
@@ -178,6 +184,13 @@ public final class FinalRows {
         throw compacted();
       }
     }
+  }
+
+  static FeedGoneException startCompacted() {
+    return new FeedGoneException(
+        "compaction has removed events from the start of the feed (converge.entities.retention);"
+            + " read from 'states' for each entity's state and the later events, or from 'oldest'"
+            + " for only the events that remain");
   }
 
   static FeedGoneException compacted() {

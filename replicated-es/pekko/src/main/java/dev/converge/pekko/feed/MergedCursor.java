@@ -13,8 +13,8 @@ import dev.converge.crdt.clock.VersionVector;
  * needs to record nothing, and the check also holds on a node that joined or was restored.
  *
  * @param last the last position that was read
- * @param accepted the time up to which a reader from the start may miss compacted events; zero once
- *     it has passed that time
+ * @param accepted the time up to which a reader from the oldest event may miss compacted events;
+ *     zero once it has passed that time
  * @param count the number of events up to the anchor, compacted ones included; negative until it is
  *     known, and all missing events are accepted meanwhile
  */

@@ -85,7 +85,7 @@ public final class MergedRows {
    * Returns the next events after a cursor.
    *
    * @throws FeedGoneException if events after the cursor have left a journal, other than those that
-   *     a cursor from the start accepts
+   *     a cursor from the oldest event accepts
    */
   public synchronized FinalRows.Page page(View view, FeedCursor from, int limit) {
     MergedCursor cursor = MergedCursor.of(from);
@@ -141,7 +141,10 @@ public final class MergedRows {
     MergedCursor cursor = MergedCursor.of(from);
     if (cursor.isCounted()) {
       cursor = check(view, countUpTo, cursor, from.whole().get(RECOUNT));
-    } else if (from.last() == null && !truncated && !view.hasFloor()) {
+    } else if (from.equals(FeedCursor.START) && truncated) {
+      throw FinalRows.startCompacted();
+    } else if (from.equals(FeedCursor.START)
+        || (from.last() == null && !truncated && !view.hasFloor())) {
       cursor = new MergedCursor(cursor.last(), HybridTimestamp.ZERO, 0);
     } else if (view.isCurrent() || !truncated) {
       long count = countUpTo.applyAsLong(MergedCursor.endOf(view.finalTime()));

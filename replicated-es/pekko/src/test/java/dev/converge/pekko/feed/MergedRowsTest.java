@@ -143,7 +143,7 @@ class MergedRowsTest {
     /** Compacts only the first node, so that the reader can always continue on the second. */
     void compact() {
       if (cursor.last() == null) {
-        return; // a reader from the start would accept the holes
+        return; // a reader from the start would be refused
       }
       boolean sparesUnread = random.nextInt(4) > 0;
       for (FeedPlace event : all) {
@@ -227,11 +227,13 @@ class MergedRowsTest {
   }
 
   @Test
-  void a_reader_from_the_start_accepts_holes_only_in_what_was_final_then() {
+  void a_reader_from_the_oldest_event_accepts_holes_only_in_what_was_final_then() {
     List<FeedPlace> all = new ArrayList<>();
     Node node = nodeWith(20, all);
     node.compact(all.get(0));
-    Page first = node.page(10, FeedCursor.START, 2);
+    assertThatThrownBy(() -> node.page(10, FeedCursor.START, 2)).hasMessageContaining("'oldest'");
+    assertThatThrownBy(() -> node.sliced(10, FeedCursor.START, 2)).hasMessageContaining("'oldest'");
+    Page first = node.page(10, FeedCursor.OLDEST, 2);
     assertThat(places(first)).isEqualTo(all.subList(1, 3));
     assertThat(first.truncated()).isTrue();
 
@@ -253,7 +255,7 @@ class MergedRowsTest {
     Node node = nodeWith(20, all);
     node.compact(all.get(9));
     node.isCurrent = false;
-    Page stalled = node.page(3, FeedCursor.START, 100);
+    Page stalled = node.page(3, FeedCursor.OLDEST, 100);
     assertThat(places(stalled)).isEqualTo(all.subList(0, 3));
 
     node.isCurrent = true;

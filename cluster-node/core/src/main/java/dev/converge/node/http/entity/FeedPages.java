@@ -40,7 +40,8 @@ record FeedPages(
   static Problem badCursor(IllegalArgumentException cause) {
     return Problem.badParameter(
         "from",
-        "'from' must be start, states, end, or a cursor from this feed: " + cause.getMessage());
+        "'from' must be start, oldest, states, end, or a cursor from this feed: "
+            + cause.getMessage());
   }
 
   CompletionStage<Page> read(String from, int limit) {

@@ -38,10 +38,11 @@ import org.jspecify.annotations.Nullable;
  * {@code GET /v1/feed}: all final events of all entities, in one order that never changes; page by
  * page, or, for {@code Accept: text/event-stream}, as they become final.
  *
- * <p>{@code from} is a cursor: that of an entry, {@code start}, {@code end} for what is final from
- * now on, or {@code states} for each entity's state and then the later events. An event's id in the
- * stream is its cursor, so {@code Last-Event-ID} resumes it. {@code partition} selects the feed of
- * one partition, which has its own cursors.
+ * <p>{@code from} is a cursor: that of an entry, {@code start}, {@code oldest} for the events that
+ * compaction has left, {@code end} for what is final from now on, or {@code states} for each
+ * entity's state and then the later events. An event's id in the stream is its cursor, so {@code
+ * Last-Event-ID} resumes it. {@code partition} selects the feed of one partition, which has its own
+ * cursors.
  */
 final class FeedRoutes {
   private static final int MAX_PAGE = 5_000;
