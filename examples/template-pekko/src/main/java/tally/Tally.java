@@ -21,7 +21,7 @@ import org.apache.pekko.pattern.StatusReply;
  */
 final class Tally extends ReplicatedEventSourcedBehavior<Tally.Command, Tally.Event, Long> {
   static final EntityType<Command, Event, Long> TYPE =
-      ReplicatedEventSourcing.actorType("tally", Tally::new).withStates().keepHistory();
+      ReplicatedEventSourcing.actorType("tally", Tally::new).withStates();
 
   /** A command, whose reply is the value on the node that has handled it. */
   sealed interface Command {}

@@ -179,7 +179,7 @@ class ActorSerializersTest {
         .isEqualTo(reading(42));
     assertThat(StoredStates.canonical(PROTOBUF.states(), reading(1)))
         .isNotEqualTo(StoredStates.canonical(PROTOBUF.states(), reading(2)));
-    EntityTestKit.of(PROTOBUF.strict(), "a").at("a").run(new Line("", 1));
+    EntityTestKit.of(PROTOBUF, "a").at("a").run(new Line("", 1));
   }
 
   @Test
@@ -191,7 +191,7 @@ class ActorSerializersTest {
   }
 
   @Test
-  void an_event_that_earlier_releases_stored_keeps_its_bytes_with_a_word_about_the_binding() {
+  void a_type_whose_serializer_would_be_bypassed_is_refused_until_it_names_its_codec() {
     EntityType<Line, Noted, String> type =
         ReplicatedEventSourcing.actorType(
             "noted",
@@ -200,10 +200,19 @@ class ActorSerializersTest {
                     context, "", it -> new Noted(it.sku()), (old, it) -> it.text()) {});
     assertThat(type.events().encode(new Noted("a")))
         .isEqualTo(EventCodec.cbor(Noted.class).encode(new Noted("a")));
-    assertThat(StorableTypes.check(type))
-        .singleElement()
-        .asString()
-        .contains("'own'", "withEvents");
+    assertThatThrownBy(() -> StorableTypes.check(type))
+        .hasMessageContainingAll("'own'", "withEvents", "EventCodec.cbor");
+    assertThat(StorableTypes.check(type.withEvents(EventCodec.cbor(Noted.class)))).isEmpty();
+
+    EntityType<Line, String, Noted> ofStates =
+        ReplicatedEventSourcing.actorType(
+            "noting",
+            context ->
+                new Actor<String, Noted>(
+                    context, new Noted(""), Line::sku, (old, it) -> new Noted(it)) {});
+    assertThatThrownBy(() -> StorableTypes.check(ofStates.withStates()))
+        .hasMessageContainingAll("'own'", "withStates");
+    assertThat(StorableTypes.check(ofStates.withStates(Noted.class))).isEmpty();
   }
 
   @Test

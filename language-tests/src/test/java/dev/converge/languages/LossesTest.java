@@ -157,7 +157,7 @@ class LossesTest {
 
   @Test
   void the_natural_order_of_vavr_is_stored_and_no_other() {
-    assertThat(run(state(sorted(null)).strict()).numbers()).containsExactly(9, 10, 11);
+    assertThat(run(state(sorted(null))).numbers()).containsExactly(9, 10, 11);
     var snapshots = StoredStates.current(state(sorted(null)).states());
     Sorted restored = snapshots.decode(snapshots.encode(sorted(null).value(1)));
     assertThat(snapshots.decode(snapshots.encode(restored))).isEqualTo(restored);
@@ -225,12 +225,11 @@ class LossesTest {
                   it.numbers().add(n);
                   return it;
                 }));
-    assertThat(run(plain).numbers()).containsExactly(9, 11);
-    assertThatThrownBy(() -> run(plain.strict())).hasMessageContaining("exact class");
+    assertThatThrownBy(() -> run(plain)).hasMessageContaining("exact class");
     assertThatThrownBy(() -> run(state(exact(2, false))))
         .hasMessageContainingAll("EvictingQueue", "deserializer", "withModules");
-    assertThat(run(state(exact(2, true)).strict()).numbers()).containsExactly(9, 11);
-    assertThatThrownBy(() -> run(state(exact(3, true)).strict())).hasMessageContaining("maxSize");
+    assertThat(run(state(exact(2, true))).numbers()).containsExactly(9, 11);
+    assertThatThrownBy(() -> run(state(exact(3, true)))).hasMessageContaining("maxSize");
   }
 
   @Test
@@ -240,10 +239,10 @@ class LossesTest {
             .addSerializer(Card.class, ToStringSerializer.instance);
     var cards =
         of(Issued.class, () -> new Issued(null), (it, n) -> new Issued(new Card("7", "x")), drops);
-    for (var type : List.of(event(cards), event(cards).strict(), state(cards))) {
+    for (var type : List.of(event(cards), state(cards))) {
       assertThatThrownBy(() -> run(type))
           .hasMessageContainingAll("Card.branch", "ToStringSerializer")
-          .hasMessageNotContainingAny("comparator", "because of strict()");
+          .hasMessageNotContaining("comparator");
     }
   }
 

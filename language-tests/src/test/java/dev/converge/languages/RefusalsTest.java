@@ -51,11 +51,12 @@ class RefusalsTest {
   }
 
   @Test
-  void a_type_that_an_earlier_release_could_use_in_part_gets_a_warning_unless_it_is_strict() {
+  void a_type_that_can_store_only_some_of_its_events_is_refused_unless_it_accepts_that() {
     var type = EntityType.of("x", () -> new Idle<Line, Partly, GuavaList>() {}).withStates();
-    assertThat(StorableTypes.check(type)).hasSize(2).allMatch(it -> it.contains("ImmutableList"));
-    assertThatThrownBy(() -> StorableTypes.check(type.strict()))
-        .hasMessageContaining("withModules");
+    assertThat(StorableTypes.check(type.warnOnLossyEvents()))
+        .hasSize(2)
+        .allMatch(it -> it.contains("ImmutableList"));
+    assertThatThrownBy(() -> StorableTypes.check(type)).hasMessageContaining("withModules");
   }
 
   @Test
@@ -63,7 +64,7 @@ class RefusalsTest {
     var type =
         EntityType.of("x", () -> new Idle<Line, JavaSamples.Dated, JavaSamples.Built>() {})
             .withStates();
-    assertThat(StorableTypes.check(type.strict())).isEmpty();
+    assertThat(StorableTypes.check(type)).isEmpty();
   }
 
   @Test

@@ -85,7 +85,8 @@ class StoredClassesTest {
         IntFunction<E> events,
         BiFunction<S, E, S> handler,
         Function<S, String> show) {
-      this.type = plain.withModules(sample.modules().toArray(Module[]::new));
+      this.type =
+          plain.withModules(sample.modules().toArray(Module[]::new)).withDeleteEventsOnSnapshot();
       this.isRightInPekko = isRightInPekko;
       this.empty = empty;
       this.events = events;
@@ -278,7 +279,7 @@ class StoredClassesTest {
   /** The first command of each type precedes all others in the feed. */
   private Set<String> typesWithTheirFirstEvent(ConvergeNode node) {
     Set<String> types = new HashSet<>();
-    FinalFeed.Page page = new FinalFeed.Page(List.of(), FeedCursor.START, false, false);
+    FinalFeed.Page page = new FinalFeed.Page(List.of(), FeedCursor.OLDEST, false, false);
     for (int read = 0; read < 12 * runs.size() && !page.atEnd(); read += page.events().size()) {
       page = join(node.entities().feed().read(page.next(), 1_000, key -> true)).page();
       page.events().stream()

@@ -23,6 +23,7 @@ final class Alarms extends ReplicatedEntity<Alarms.Change, Alarms.Change, Alarms
   static final EntityType<Change, Change, Alarm> TYPE =
       EntityType.<Change, Change, Alarm>of("alarm", Alarms::new)
           .withStates()
+          .withDeleteEventsOnSnapshot()
           .timer("ring", Alarm::ringsAt, new Ring())
           .timer("warn", Alarm::warnsAt, new Warn());
 

@@ -82,8 +82,8 @@ class EntityDiagnosticsTest {
 
   @Test
   void theLogNamesAMissingCaseButNotTheMessageOfAHandler() {
-    var open = seat("open");
-    var closed = seat("closed");
+    var open = seat("open").concurrentWriters();
+    var closed = seat("closed").concurrentWriters();
     try (var log = new LogCapture();
         var cluster = ClusterTestKit.start(2, open, closed)) {
       cluster.partition(2);

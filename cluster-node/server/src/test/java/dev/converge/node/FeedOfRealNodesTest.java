@@ -10,6 +10,7 @@ import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.testing.Requests;
 import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
@@ -55,7 +56,9 @@ class FeedOfRealNodesTest {
   }
 
   private static final EntityType<Tick, Tick, Long> OLD =
-      EntityType.of("old", Ticks::new).withStates();
+      EntityType.of("old", Ticks::new).withStates().withDeleteEventsOnSnapshot();
+  private static final EntityType<Tick, Tick, Long> KEPT =
+      EntityType.of("kept", Ticks::new).withStates();
   private static final EntityType<Tick, Tick, Long> NEW = EntityType.of("new", Ticks::new);
 
   /** The defaults, with a retention period that is longer than the offline horizon. */
@@ -170,7 +173,8 @@ class FeedOfRealNodesTest {
   @Test
   void a_reader_within_the_retention_period_gets_the_events_of_an_entity_with_old_history()
       throws Exception {
-    ConvergeNode node = start(1, List.of(), OLD);
+    ConvergeNode node = start(1, List.of(), OLD, KEPT);
+    tick(node, KEPT, "all", 150);
     tick(node, OLD, "slow", 1);
     tick(node, OLD, "witness", 150);
     passDays(node, 20);
@@ -179,16 +183,20 @@ class FeedOfRealNodesTest {
     // Now these are beyond the offline horizon, and only the first ones are past their retention.
     passDays(node, 50);
     node.stop(); // writes the first checkpoints
-    start(1, List.of(), OLD);
+    start(1, List.of(), OLD, KEPT);
 
     // Compaction goes by id, so it has looked at "slow" when it has taken "witness".
     after(
         Duration.ofMinutes(1),
         () -> assertThat(get(1, "entities/old/witness/export").lines()).hasSizeLessThan(9));
     assertThat(feed(1, from).findValuesAsText("decision")).hasSize(155).containsOnly("applied");
-    JsonNode fromStart = feed(1, "from=start");
-    assertThat(fromStart.path("truncated").asBoolean()).isTrue();
-    assertThat(fromStart.path("end").asBoolean()).isTrue();
+    var gone = Requests.text(peer(1).http(), "GET", "/v1/feed", "");
+    assertThat(gone.statusCode()).isEqualTo(410);
+    assertThat(gone.body()).contains("'states'", "'oldest'");
+    assertThat(feed(1, "from=oldest&type=kept").get("events")).hasSize(150);
+    JsonNode remaining = feed(1, "from=oldest");
+    assertThat(remaining.path("truncated").asBoolean()).isTrue();
+    assertThat(remaining.path("end").asBoolean()).isTrue();
     assertThat(get(1, "entities/old")).contains("witness");
     assertThat(get(1, "entities/old/witness")).contains("\"state\":150");
   }

@@ -34,7 +34,7 @@ class MissingMigrationTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int EVENTS = 150;
   private static final EntityType<Paid, Paid, Balance> OLD =
-      EntityType.of("ledger", Ledger::new).withStates();
+      EntityType.of("ledger", Ledger::new).withStates().withDeleteEventsOnSnapshot();
   private static final EntityType<Paid, Paid, Balance> UNMIGRATED = OLD.revision(2);
 
   @TempDir private Path directory;

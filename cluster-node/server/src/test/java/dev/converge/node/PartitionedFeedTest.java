@@ -64,7 +64,7 @@ class PartitionedFeedTest {
   }
 
   private static final EntityType<Tick, Tick, Long> TICKS =
-      EntityType.of("ticks", Ticks::new).withStates();
+      EntityType.of("ticks", Ticks::new).withStates().withDeleteEventsOnSnapshot();
   private static final PartitionLayout LAYOUT = new PartitionLayout(4, 1);
   private static final NodeGroup GROUP = new NodeGroup(2);
 
@@ -243,11 +243,9 @@ class PartitionedFeedTest {
     try (ConvergeClient client = ConvergeClient.builder().nodes(List.of(url(2))).build()) {
       client.feed(
           FeedQuery.from(next(first)).type("ticks").withStates(),
-          entry -> heard.add(entry.event().id() + " " + entry.state().orElseThrow()),
-          () -> heard.add("truncated"));
+          entry -> heard.add(entry.event().id() + " " + entry.state().orElseThrow()));
       eventually(() -> assertThat(heard).containsSubsequence(ids.get(3) + " 2", ids.get(3) + " 3"));
     }
-    assertThat(heard).doesNotContain("truncated");
   }
 
   private static List<String> lines(JsonNode page) {
@@ -304,7 +302,10 @@ class PartitionedFeedTest {
 
     eventually(() -> assertThat(get(1, "feed?from=" + before).statusCode()).isEqualTo(410));
     eventually(() -> assertThat(events(page(1, "from=" + after), "later")).hasSize(1));
-    assertThat(page(1, "from=start").path("truncated").asBoolean()).isTrue();
+    for (String query : List.of("feed", "feed?partition=3")) {
+      assertThat(get(1, query).statusCode()).isEqualTo(410);
+    }
+    assertThat(page(1, "from=oldest").path("truncated").asBoolean()).isTrue();
     eventually(() -> assertThat(events(page(2, "from=" + before), id)).hasSize(150));
   }
 

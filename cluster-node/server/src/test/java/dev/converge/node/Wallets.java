@@ -143,10 +143,12 @@ public final class Wallets {
   }
 
   public static final EntityType<Save, Event, Balances> PLAIN =
-      EntityType.of("wallet", Plain::new).withStates();
+      EntityType.of("wallet", Plain::new).withStates().withDeleteEventsOnSnapshot();
   public static final EntityType<Save, Event, Mutable> ACTOR =
       ReplicatedEventSourcing.<Save, Event, Mutable>actorType(
               "actor", it -> new Actor(it.persistenceId()))
-          .withStates();
+          .concurrentWriters()
+          .withStates()
+          .withDeleteEventsOnSnapshot();
   public static final EntityType<Save, Event, Ledger> OPAQUE = EntityType.of("ledger", Opaque::new);
 }

@@ -1,5 +1,6 @@
 package dev.converge.examples.ported;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -11,6 +12,7 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,18 +111,23 @@ class PortedActorsTest {
   private static List<Map.Entry<String, String>> factoryOf(Program program) {
     Type[] classes =
         ((ParameterizedType) program.source().getGenericSuperclass()).getActualTypeArguments();
+    boolean isSingleWriter = program.arguments().endsWith("persistenceId()");
+    String arguments =
+        Arrays.stream(classes).map(PortedActorsTest::nameOf).collect(joining(", ", "<", ">"));
     String type =
-        "dev.converge.pekko.EntityType<%s, %s, ?> TYPE = %s(\"%s\", (context, timers, replication) -> new %4$s(%5$s))"
+        "dev.converge.pekko.EntityType<%s, %s, ?> TYPE = %s(\"%s\", (context, timers, replication) -> new %4$s(%5$s))%6$s"
             .formatted(
                 nameOf(classes[0]),
                 nameOf(classes[1]),
                 FACTORY
+                    + (isSingleWriter ? arguments : "")
                     + (program.source() == BankAccount.class ? "nullableActorType" : "actorType"),
                 program,
-                program.arguments());
+                program.arguments(),
+                isSingleWriter ? ".concurrentWriters()" : "");
     return List.of(
         Map.entry("String TYPE = \"" + program + "\"", type),
-        program.arguments().endsWith("persistenceId()")
+        isSingleWriter
             ? Map.entry(
                 "new " + program + "(PersistenceId.of(TYPE, id))", FACTORY + "behavior(TYPE, id)")
             : Map.entry("site.replicated(", FACTORY + "behavior("));

@@ -43,7 +43,8 @@ public final class Escrow extends ReplicatedEntity<EscrowCommand, EscrowEvent, E
   public static final EntityType<EscrowCommand, EscrowEvent, EscrowState> TYPE =
       EntityType.<EscrowCommand, EscrowEvent, EscrowState>of(
               "escrow", EscrowEvent.class, id -> new Escrow())
-          .withStates(new EscrowStates());
+          .withStates(new EscrowStates())
+          .withDeleteEventsOnSnapshot();
 
   /** Far enough below 2^53 that concurrent commands leave all numbers exact in JavaScript. */
   private static final long MAX_TOTAL = 1_000 * MAX_AMOUNT;

@@ -3,7 +3,9 @@ package dev.converge.pekko;
 import dev.converge.crdt.platform.Backports;
 import dev.converge.engine.testkit.CommandOutcome;
 import dev.converge.engine.testkit.ReplicatedEntityTestKit;
+import dev.converge.pekko.types.NamedRequest;
 import dev.converge.pekko.value.Copies;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
 /**
@@ -16,6 +18,8 @@ import java.util.function.UnaryOperator;
  * }</pre>
  */
 public final class EntityTestKit {
+  private record Author<S>(S state, String requestName) implements CommandAuthor<S>, NamedRequest {}
+
   private EntityTestKit() {}
 
   /**
@@ -24,15 +28,14 @@ public final class EntityTestKit {
    */
   public static <C, E, S> ReplicatedEntityTestKit<S, E, C> of(
       ReplicatedEntity<C, E, S> entity, String... replicas) {
-    return create(entity, new KitChecks(false), event -> event, replicas);
+    return create(entity, new KitChecks(), event -> event, replicas);
   }
 
   /**
    * Works like {@link #of(ReplicatedEntity, String...)} for the entity {@code example} of a type,
    * with the type's {@linkplain EntityType#timer timers} and revision. Events and states also pass
    * through the type's codecs, so a command fails if a node would refuse its event or could not
-   * store its state. Smaller losses and a state that cannot be copied are only logged, unless the
-   * type is {@linkplain EntityType#strict strict}.
+   * store its state.
    *
    * @throws IllegalArgumentException for a linearizable type on several replicas
    */
@@ -49,7 +52,7 @@ public final class EntityTestKit {
     ReplicatedEntityTestKit<S, E, C> kit =
         create(entity, checks, event -> checks.readBack(type, event), replicas);
     if (states != null) {
-      kit.checkStates(state -> checks.snapshot(states, state));
+      kit.checkStates(state -> StoredStates.current(states).encode(state));
     }
     kit.all().forEach(replica -> replica.revision(type.revision()));
     type.timers().forEach(timer -> kit.timerPerItem(timer.name(), timer.due(), timer.command()));
@@ -61,11 +64,13 @@ public final class EntityTestKit {
       KitChecks checks,
       UnaryOperator<E> stored,
       String... replicas) {
+    AtomicLong requests = new AtomicLong();
     return ReplicatedEntityTestKit.create(
         checks.model(entity.model()),
         (state, command) -> {
           S own = Copies.of(state);
-          return outcome(entity.onCommand(own, command, () -> own), stored);
+          Author<S> author = new Author<>(own, Long.toString(requests.incrementAndGet()));
+          return outcome(entity.onCommand(own, command, author), stored);
         },
         replicas);
   }

@@ -112,11 +112,14 @@ public record EntityType<C, E, S>(
    */
   public static <C, E, S> EntityType<C, E, S> of(
       String name, Supplier<ReplicatedEntity<C, E, S>> entity) {
-    JavaType events = EntityClasses.of(entity.get()).events();
-    return new EntityType<>(
-        name,
-        new CborEventCodec<>(events, TypeGraph.Use.DATA, true, CodecSettings.NONE),
-        id -> entity.get());
+    ReplicatedEntity<C, E, S> example = entity.get();
+    JavaType events = EntityClasses.of(example).events();
+    return SingleWriter.marked(
+        new EntityType<C, E, S>(
+            name,
+            new CborEventCodec<>(events, TypeGraph.Use.DATA, true, CodecSettings.NONE),
+            id -> entity.get()),
+        example);
   }
 
   /**
@@ -252,16 +255,23 @@ public record EntityType<C, E, S>(
   }
 
   /**
-   * Returns a copy whose events are never compacted, so that corrected code can always fold them
-   * again. The journal then grows without bound.
+   * Returns a copy whose events may be deleted after {@code converge.entities.retention}, once a
+   * {@linkplain #withStates() snapshot} covers them. By default, a type keeps all its events, so
+   * that corrected code can fold them again. After a deletion, changed code needs {@link
+   * #migrateState}.
    */
-  public EntityType<C, E, S> keepHistory() {
-    return with(Revision.of(factory).keepingHistory());
+  public EntityType<C, E, S> withDeleteEventsOnSnapshot() {
+    return with(Revision.of(factory).deletingEvents());
   }
 
-  /** Returns whether the type is {@linkplain #keepHistory exempt from compaction}. */
+  /**
+   * Returns whether the type's definition exempts it from compaction. That holds for a custom type
+   * without {@link #withDeleteEventsOnSnapshot}, {@link #compactWhenIdle} or a lifetime.
+   */
   public boolean keepsHistory() {
-    return Revision.of(factory).keepsHistory();
+    return !Revision.of(factory).deletesEvents()
+        && lifetime() == null
+        && !BuiltInTypes.contains(this);
   }
 
   /**
@@ -269,7 +279,7 @@ public record EntityType<C, E, S>(
    * the events of an entity that has been idle for the retention and the offline horizon, if that
    * saves space. Its history is then gone, and changed code needs {@link #migrateState}.
    *
-   * <p>A node refuses such a type if it lacks {@link #withStates()}, or has {@link #keepHistory}.
+   * <p>A node refuses such a type if it lacks {@link #withStates()}.
    */
   public EntityType<C, E, S> compactWhenIdle() {
     return with(Revision.of(factory).withLifetime(same -> same));
@@ -462,25 +472,15 @@ public record EntityType<C, E, S>(
 
   /**
    * Returns a copy that stores an event even if the codec loses a part of it, such as the class of
-   * a value in an {@code Object} field. By default, the command fails. The node names each such
-   * field once in its log and its status. Handlers get the event as it was stored, so use this only
-   * if none of them needs the lost part.
+   * a value in an {@code Object} field, a private field that Jackson cannot store, or a null that
+   * is read back as an empty value. By default, the command fails. The node names each such field
+   * once in its log and its status. Handlers get the event as it was stored, so use this only if
+   * none of them needs the lost part.
+   *
+   * <p>A node then also accepts the type if only some of its events can be stored.
    */
   public EntityType<C, E, S> warnOnLossyEvents() {
-    return with(Revision.of(factory).withBehavior(behavior().accepting(Revision.Losses.ALL)));
-  }
-
-  /**
-   * Returns a copy that refuses an event with any loss. By default, small ones cause only a
-   * warning: a null that is read back as an empty value, or a private field that Jackson cannot
-   * store.
-   *
-   * <p>The test kits then also fail, instead of logging a warning, if a state cannot be copied or
-   * stored exactly, or if a node would raise an alarm about the entity's code. This option and
-   * {@link #warnOnLossyEvents} replace each other.
-   */
-  public EntityType<C, E, S> strict() {
-    return with(Revision.of(factory).withBehavior(behavior().accepting(Revision.Losses.NONE)));
+    return with(Revision.of(factory).withBehavior(behavior().acceptingLosses()));
   }
 
   /**
@@ -523,8 +523,9 @@ public record EntityType<C, E, S>(
 
   /**
    * Returns a copy in which every node accepts commands by itself, so that the event handler must
-   * accept every event in every state. This is the default. Declaring it ends the warning for a
-   * class that extends the single-writer {@code EventSourcedBehavior}.
+   * accept every event in every state. This is the default, except for a class that extends the
+   * single-writer {@code EventSourcedBehavior}, which must declare either this or {@link
+   * #linearizable}.
    *
    * @throws IllegalArgumentException if the type is {@linkplain #linearizable linearizable}
    */
@@ -536,9 +537,11 @@ public record EntityType<C, E, S>(
     return Revision.of(factory).behavior();
   }
 
-  private EntityType<C, E, S> with(Revision.Writers writers) {
+  EntityType<C, E, S> with(Revision.Writers writers) {
     Revision.Writers declared = behavior().writers();
-    if (declared != Revision.Writers.UNDECLARED && declared != writers) {
+    if (declared != Revision.Writers.UNDECLARED
+        && declared != Revision.Writers.MISSING
+        && declared != writers) {
       throw new IllegalArgumentException(
           ("entity type '" + name + "' declares both linearizable() and concurrentWriters(),")
               + " which exclude each other; remove one of them");

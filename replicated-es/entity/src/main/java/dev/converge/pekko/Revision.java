@@ -26,7 +26,7 @@ record Revision<C, E, S>(
     Function<String, ReplicatedEntity<C, E, S>> factory,
     int number,
     Map<Integer, UnaryOperator<ObjectNode>> migrations,
-    boolean keepsHistory,
+    boolean deletesEvents,
     List<EntityTimer<C, S>> timers,
     Revision.Behavior<E, S> behavior,
     @Nullable EntityLifetime<C, S> lifetime)
@@ -56,7 +56,7 @@ record Revision<C, E, S>(
   }
 
   Revision<C, E, S> withNumber(int revision) {
-    return new Revision<>(factory, revision, migrations, keepsHistory, timers, behavior, lifetime);
+    return new Revision<>(factory, revision, migrations, deletesEvents, timers, behavior, lifetime);
   }
 
   Revision<C, E, S> withMigration(int from, UnaryOperator<ObjectNode> migration) {
@@ -66,13 +66,13 @@ record Revision<C, E, S>(
         factory,
         number,
         Collections.unmodifiableMap(more),
-        keepsHistory,
+        deletesEvents,
         timers,
         behavior,
         lifetime);
   }
 
-  Revision<C, E, S> keepingHistory() {
+  Revision<C, E, S> deletingEvents() {
     return new Revision<>(factory, number, migrations, true, timers, behavior, lifetime);
   }
 
@@ -83,35 +83,29 @@ record Revision<C, E, S>(
         factory,
         number,
         migrations,
-        keepsHistory,
+        deletesEvents,
         Collections.unmodifiableList(more),
         behavior,
         lifetime);
   }
 
   Revision<C, E, S> withBehavior(Behavior<E, S> changed) {
-    return new Revision<>(factory, number, migrations, keepsHistory, timers, changed, lifetime);
+    return new Revision<>(factory, number, migrations, deletesEvents, timers, changed, lifetime);
   }
 
   Revision<C, E, S> withLifetime(UnaryOperator<EntityLifetime<C, S>> change) {
     EntityLifetime<C, S> changed =
         change.apply(lifetime == null ? EntityLifetime.compacted() : lifetime);
-    return new Revision<>(factory, number, migrations, keepsHistory, timers, behavior, changed);
+    return new Revision<>(factory, number, migrations, deletesEvents, timers, behavior, changed);
   }
 
   /** What a type declares about commands that reach different nodes at once. */
   enum Writers {
     UNDECLARED,
+    /** Undeclared, for a {@link SingleWriter}. */
+    MISSING,
     CONCURRENT,
     LINEARIZABLE
-  }
-
-  /** Which losses of information a type accepts in its events, with a warning. */
-  enum Losses {
-    NONE,
-    /** Those that version 0.5.0 accepted. */
-    TOLERATED,
-    ALL
   }
 
   /** The reactions of an entity type, and how it treats commands and events. */
@@ -119,12 +113,11 @@ record Revision<C, E, S>(
       List<NamedReaction<E, S>> reactions,
       List<Class<?>> internal,
       @Nullable EventCodec<?> commands,
-      Losses losses,
+      boolean acceptsLosses,
       Writers writers,
       List<Module> modules) {
     static <E, S> Behavior<E, S> none() {
-      return new Behavior<E, S>(
-          List.of(), List.of(), null, Losses.TOLERATED, Writers.UNDECLARED, List.of());
+      return new Behavior<E, S>(List.of(), List.of(), null, false, Writers.UNDECLARED, List.of());
     }
 
     Behavior<E, S> withReaction(String type, NamedReaction<E, S> reaction) {
@@ -138,7 +131,7 @@ record Revision<C, E, S>(
       }
       List<NamedReaction<E, S>> more = new ArrayList<>(reactions);
       more.add(reaction);
-      return new Behavior<>(List.copyOf(more), internal, commands, losses, writers, modules);
+      return new Behavior<>(List.copyOf(more), internal, commands, acceptsLosses, writers, modules);
     }
 
     Behavior<E, S> withTargets(int index, List<String> types) {
@@ -150,31 +143,34 @@ record Revision<C, E, S>(
           index,
           new NamedReaction<>(
               old.name(), old.awaitsFinality(), old.events(), old.reaction(), targets));
-      return new Behavior<>(List.copyOf(changed), internal, commands, losses, writers, modules);
+      return new Behavior<>(
+          List.copyOf(changed), internal, commands, acceptsLosses, writers, modules);
     }
 
     Behavior<E, S> withInternal(Class<?> command) {
       List<Class<?>> more = new ArrayList<>(internal);
       more.add(command);
-      return new Behavior<>(reactions, List.copyOf(more), commands, losses, writers, modules);
+      return new Behavior<>(
+          reactions, List.copyOf(more), commands, acceptsLosses, writers, modules);
     }
 
     Behavior<E, S> withCommands(EventCodec<?> codec) {
-      return new Behavior<>(reactions, internal, codec, losses, writers, modules);
+      return new Behavior<>(reactions, internal, codec, acceptsLosses, writers, modules);
     }
 
-    Behavior<E, S> accepting(Losses accepted) {
-      return new Behavior<>(reactions, internal, commands, accepted, writers, modules);
+    Behavior<E, S> acceptingLosses() {
+      return new Behavior<>(reactions, internal, commands, true, writers, modules);
     }
 
     Behavior<E, S> with(Writers declared) {
-      return new Behavior<>(reactions, internal, commands, losses, declared, modules);
+      return new Behavior<>(reactions, internal, commands, acceptsLosses, declared, modules);
     }
 
     Behavior<E, S> withModules(List<Module> added) {
       List<Module> more = new ArrayList<>(modules);
       more.addAll(added);
-      return new Behavior<>(reactions, internal, commands, losses, writers, List.copyOf(more));
+      return new Behavior<>(
+          reactions, internal, commands, acceptsLosses, writers, List.copyOf(more));
     }
 
     boolean isInternal(Class<?> command) {

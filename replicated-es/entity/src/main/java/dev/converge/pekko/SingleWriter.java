@@ -1,7 +1,6 @@
 package dev.converge.pekko;
 
 import dev.converge.engine.conflict.Resolvers;
-import java.util.Optional;
 
 /** An entity whose class was written for one writer. Not part of the API. */
 public interface SingleWriter {
@@ -11,20 +10,27 @@ public interface SingleWriter {
     ReplicatedEntity<?, ?, ?> wrapped();
   }
 
-  /** Returns the warning for a type with such an entity that has made no choice about that. */
-  static <C, E, S> Optional<String> warning(
-      EntityType<C, E, S> type, ReplicatedEntity<C, E, S> entity) {
+  /** Returns a type that has such an entity in a form that {@link #requireChoice} recognizes. */
+  static <C, E, S> EntityType<C, E, S> marked(
+      EntityType<C, E, S> type, ReplicatedEntity<?, ?, ?> entity) {
     boolean assumesOneWriter =
         (entity instanceof Wrapper wrapper ? wrapper.wrapped() : entity) instanceof SingleWriter
             && Revision.of(type.factory()).behavior().writers() == Revision.Writers.UNDECLARED
-            && entity.conflicts() == Resolvers.<S, E>none()
+            && (Object) entity.conflicts() == Resolvers.none()
             && !entity.commutes();
-    return assumesOneWriter
-        ? Optional.of(
-            "its class extends EventSourcedBehavior, which assumes one"
-                + " writer, but two nodes can accept commands that exclude each other; add"
-                + " linearizable() to the type, or concurrentWriters() if its event handler accepts"
-                + " every event in every state")
-        : Optional.empty();
+    return assumesOneWriter ? type.with(Revision.Writers.MISSING) : type;
+  }
+
+  /** Refuses a {@linkplain #marked marked} type that has not chosen how its writers behave. */
+  static void requireChoice(EntityType<?, ?, ?> type) {
+    if (Revision.of(type.factory()).behavior().writers() == Revision.Writers.MISSING) {
+      throw new IllegalArgumentException(
+          ("the class of entity type '" + type.name() + "' extends EventSourcedBehavior, which")
+              + " assumes one writer, but two nodes can accept commands that exclude each other,"
+              + " such as two withdrawals of one balance. Add linearizable() to the type to run"
+              + " its commands one at a time; they then fail at a node that cannot reach a"
+              + " majority. Or add concurrentWriters() to let every node accept commands by"
+              + " itself; the event handler must then accept every event in every state");
+    }
   }
 }

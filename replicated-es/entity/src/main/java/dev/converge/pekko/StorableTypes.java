@@ -22,12 +22,13 @@ public final class StorableTypes {
   private StorableTypes() {}
 
   /**
-   * Returns warnings for the parts that cannot be stored, if earlier releases accepted such a type
-   * and stored the rest.
+   * Returns warnings for the parts that cannot be stored, if the type can work without them.
    *
-   * @throws IllegalArgumentException for other such parts; the message explains what to change
+   * @throws IllegalArgumentException if a node refuses the type; the message explains what to
+   *     change
    */
   public static List<String> check(EntityType<?, ?, ?> type) {
+    SingleWriter.requireChoice(type);
     List<String> warnings = new ArrayList<>();
     Object events = type.events() instanceof MigratingCodec<?> it ? it.plain : type.events();
     if (events instanceof CborEventCodec<?> cbor && (cbor.isInferred || !isBuiltIn(cbor.type()))) {
@@ -35,17 +36,19 @@ public final class StorableTypes {
       TypeGraph graph = cbor.graph();
       String binding = binding(graph, cbor.settings());
       if (hasObstacles(graph, what, cbor.isInferred, binding)) {
-        boolean isStrict = Revision.of(type.factory()).behavior().losses() == Revision.Losses.NONE;
-        if (graph.isUnreadable(cbor.isInferred) || (isStrict && cbor.isInferred)) {
+        if (graph.isUnreadable(cbor.isInferred)) {
           throw new IllegalArgumentException(what + " cannot be read" + graph.advice());
+        }
+        if (cbor.isInferred && !Revision.of(type.factory()).behavior().acceptsLosses()) {
+          throw new IllegalArgumentException(
+              (what + " cannot be read" + graph.advice())
+                  + ". To store only the events that can be read, call warnOnLossyEvents() on the type");
         }
         warnings.add(
             "some of its events cannot be stored, so their commands fail" + graph.advice());
-      } else if (binding != null && !binding.matches("jackson-.*|proto") && !graph.hasObstacles()) {
-        warnings.add(
-            ("its events are bound to the serializer '" + binding + "', which gets only those that")
-                + " Jackson cannot store; the others are stored as CBOR, as in earlier releases. To"
-                + " choose the format of all, give the type a codec with withEvents");
+      }
+      if (cbor.isInferred) {
+        requireNoBypass(graph, cbor.settings(), what, "withEvents", "EventCodec");
       }
     }
     StateCodec<?> states = type.states();
@@ -56,8 +59,44 @@ public final class StorableTypes {
         warnings.add(
             "some of its states cannot be stored, so they get no snapshot" + graph.advice());
       }
+      if (!cbor.writesComputed()) {
+        requireNoBypass(graph, cbor.settings(), what, "withStates", "StateCodec");
+      }
     }
     return warnings;
+  }
+
+  /** Refuses a class that the default codec would store although it has a serializer of its own. */
+  private static void requireNoBypass(
+      TypeGraph graph, CodecSettings settings, String what, String method, String codec) {
+    ActorSerializers actors = settings.actors();
+    if (actors == null) {
+      return;
+    }
+    for (JavaType kind : kindsOf(graph, settings)) {
+      String serializer = actors.serializerOf(kind.getRawClass());
+      if (serializer != null
+          && !serializer.matches("jackson-.*|proto")
+          && !graphOf(kind, settings).hasObstacles()) {
+        throw new IllegalArgumentException(
+            String.format(
+                "%s would be stored as CBOR, although %s is bound to the serializer '%s'. Call the"
+                    + " serializer from a codec, and pass that to %s. To store CBOR, pass %s.cbor"
+                    + " instead",
+                what, kind.getRawClass().getName(), serializer, method, codec));
+      }
+    }
+  }
+
+  private static List<JavaType> kindsOf(TypeGraph graph, CodecSettings settings) {
+    JavaType root = graph.root();
+    return root.hasRawClass(Optional.class)
+        ? graphOf(root.containedTypeOrUnknown(0), settings).kinds()
+        : graph.kinds();
+  }
+
+  private static TypeGraph graphOf(JavaType type, CodecSettings settings) {
+    return new CborEventCodec<>(type, TypeGraph.Use.DATA, true, settings).graph();
   }
 
   private static boolean hasObstacles(

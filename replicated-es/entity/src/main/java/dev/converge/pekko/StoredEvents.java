@@ -19,31 +19,21 @@ public final class StoredEvents {
    */
   public static <E> E verified(
       EntityType<?, E, ?> type, E event, E decoded, Consumer<String> warnings) {
-    Cbor.Loss loss = loss(type, event, decoded);
-    if (loss == null) {
-      return decoded;
-    }
-    Revision.Losses accepted = Revision.of(type.factory()).behavior().losses();
-    if (accepted == Revision.Losses.ALL) {
-      warnings.accept(loss.message() + ". It is stored because of warnOnLossyEvents()");
-    } else if (accepted == Revision.Losses.NONE) {
+    String loss = loss(type, event, decoded);
+    if (loss != null && Revision.of(type.factory()).behavior().acceptsLosses()) {
+      warnings.accept(loss + ". It is stored because of warnOnLossyEvents()");
+    } else if (loss != null) {
       throw new WireException(
-          loss.message() + (loss.isTolerated() ? ". It is refused because of strict()" : ""), null);
-    } else if (loss.isTolerated()) {
-      warnings.accept(
-          loss.message() + ". Handlers get it as it is stored; a strict() type would refuse it");
-    } else {
-      throw new WireException(
-          loss.message() + ". If no handler needs it, call warnOnLossyEvents() on the type", null);
+          loss + ". If no handler needs it, call warnOnLossyEvents() on the type", null);
     }
     return decoded;
   }
 
   /** Works like {@link #verified}, but accepts no loss, because a handler has seen the original. */
   public static <E> E exact(EntityType<?, E, ?> type, E event, E decoded) {
-    Cbor.Loss loss = loss(type, event, decoded);
+    String loss = loss(type, event, decoded);
     if (loss != null) {
-      throw new WireException(loss.message(), null);
+      throw new WireException(loss, null);
     }
     return decoded;
   }
@@ -54,7 +44,7 @@ public final class StoredEvents {
     return verified(type, event, Copies.decoded(() -> type.events().decode(bytes)), warnings);
   }
 
-  private static <E> Cbor.@Nullable Loss loss(EntityType<?, E, ?> type, E event, E decoded) {
+  private static <E> @Nullable String loss(EntityType<?, E, ?> type, E event, E decoded) {
     return Cbor.loss(
         type.events() instanceof MigratingCodec<E> it ? it.plain : type.events(), event, decoded);
   }

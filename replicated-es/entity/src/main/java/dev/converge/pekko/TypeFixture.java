@@ -64,7 +64,7 @@ public final class TypeFixture {
               SessionToken.of(folded.event().context().vector()).text(),
               Math.max(entity.schemaVersion(), type.events().versionOf(event)),
               stored(checks, type, event),
-              stored(checks, type.states(), NaiveFold.fold(entity.model(), events).state())));
+              stored(type.states(), NaiveFold.fold(entity.model(), events).state())));
     }
     new FixtureFile(FixtureFile.FORMAT, type.name(), type.revision(), type.keepsHistory(), steps)
         .write(file);
@@ -92,7 +92,7 @@ public final class TypeFixture {
         stored(checks, type, event);
         events.add(step.event(SessionToken.parse(step.seen()).positions(), event));
         S refolded = NaiveFold.fold(entity.model(), events).state();
-        stored(checks, type.states(), refolded);
+        stored(type.states(), refolded);
         outcome = new Outcome<>(refolded, migrated(type, entity, old, step.state(), refolded));
       } catch (WireException | FoldException | AssertionError e) {
         throw new AssertionError(
@@ -164,19 +164,18 @@ public final class TypeFixture {
 
   private static <E> byte[] stored(KitChecks checks, EntityType<?, E, ?> type, E event) {
     byte[] bytes = type.events().encode(event);
-    if (Revision.of(type.factory()).behavior().losses() != Revision.Losses.ALL) {
+    if (!Revision.of(type.factory()).behavior().acceptsLosses()) {
       requireEqual(event, type.events().decode(bytes));
     }
     var unused = checks.readBack(type, event);
     return bytes;
   }
 
-  private static <S> byte @Nullable [] stored(
-      KitChecks checks, @Nullable StateCodec<S> codec, S state) {
+  private static <S> byte @Nullable [] stored(@Nullable StateCodec<S> codec, S state) {
     if (codec == null) {
       return null;
     }
-    byte[] bytes = checks.snapshot(codec, state);
+    byte[] bytes = StoredStates.current(codec).encode(state);
     requireEqual(state, StoredStates.current(codec).decode(bytes));
     return bytes;
   }

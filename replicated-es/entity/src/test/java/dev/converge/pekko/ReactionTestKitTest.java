@@ -195,7 +195,8 @@ class ReactionTestKitTest {
   @Test
   void namesAreValidatedAndSurviveOtherOptions() {
     EntityType<Step, Step, Integer> type = ORDER.onFinal("mail", Place.class, this::mail);
-    assertThat(type.withStates().revision(2).keepHistory().reactions()).containsExactly("mail");
+    assertThat(type.withStates().revision(2).withDeleteEventsOnSnapshot().reactions())
+        .containsExactly("mail");
     assertThatThrownBy(() -> type.onStored("mail", Place.class, this::mail))
         .hasMessageContaining("two reactions named 'mail'");
     assertThatThrownBy(() -> type.onFinal("a/b", Place.class, this::mail))

@@ -180,7 +180,7 @@ class TimerTestKitTest {
 
   @Test
   void timersSurviveTheOtherOptionsOfAType() {
-    assertThat(type.withStates().revision(2).keepHistory().withEscalation().timers())
+    assertThat(type.withStates().revision(2).withDeleteEventsOnSnapshot().withEscalation().timers())
         .isEqualTo(type.timers())
         .hasSize(1);
   }

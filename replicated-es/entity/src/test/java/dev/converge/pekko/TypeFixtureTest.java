@@ -37,7 +37,8 @@ class TypeFixtureTest {
     @SuppressWarnings("unchecked") // a record's class is that of all its values
     EntityType<E, E, S> type(Class<E> events) {
       return EntityType.<E, E, S>of("ledger", events, id -> this)
-          .withStates((Class<S>) empty.getClass());
+          .withStates((Class<S>) empty.getClass())
+          .withDeleteEventsOnSnapshot();
     }
 
     @Override

@@ -157,7 +157,8 @@ class CarelessCodeTest {
                 state.count++;
                 return state;
               })
-          .withStates(Counting.class);
+          .withStates(Counting.class)
+          .withDeleteEventsOnSnapshot();
 
   private Node withSnapshotThatLacksTheCount() {
     var earlier = Deploys.balance("ledger", 1);
@@ -384,7 +385,8 @@ class CarelessCodeTest {
     EntityLaws.of(entity.model()).events(random -> random.nextInt(3)).check();
     var type =
         EntityType.<Integer, Integer, Integer>of("races", Integer.class, id -> entity)
-            .withStates(Integer.class);
+            .withStates(Integer.class)
+            .withDeleteEventsOnSnapshot();
     Node one = cluster.start("n1", type);
     Node two = cluster.start("n2", type);
     for (int round = 1; round <= 2; round++) {

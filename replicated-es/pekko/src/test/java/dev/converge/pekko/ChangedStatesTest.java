@@ -147,8 +147,13 @@ class ChangedStatesTest {
   }
 
   @Test
-  void a_type_that_keeps_its_history_or_is_not_hosted_is_not_compacted() {
-    node = deploy(cluster, node, FIRST.keepHistory().withEscalation());
+  void a_type_that_does_not_ask_for_it_or_is_not_hosted_is_not_compacted() {
+    node =
+        deploy(
+            cluster,
+            node,
+            new EntityType<>(FIRST.name(), FIRST.events(), FIRST.factory()::apply)
+                .withStates(FIRST.states()));
     assertThat(compact(node)).isZero();
 
     node = deploy(cluster, node);
@@ -164,7 +169,8 @@ class ChangedStatesTest {
                 id -> {
                   throw new NoClassDefFoundError("com/example/Missing");
                 })
-            .withStates(Balance.class);
+            .withStates(Balance.class)
+            .withDeleteEventsOnSnapshot();
     var other = balance("other", 1);
     node = deploy(cluster, node, failing, other);
     pay(node, other, 10);

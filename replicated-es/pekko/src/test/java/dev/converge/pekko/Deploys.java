@@ -48,12 +48,13 @@ final class Deploys {
             });
   }
 
-  /** Returns a type with checkpoints that folds payments. */
+  /** Returns a type with checkpoints and compaction that folds payments. */
   @SuppressWarnings("unchecked") // a record's class is that of all its values
   static <S extends Record> EntityType<Paid, Paid, S> ledger(
       String name, S empty, BiFunction<S, Long, S> handler) {
     return type(name, Paid.class, empty, (state, paid) -> handler.apply(state, paid.cents()))
-        .withStates((Class<S>) empty.getClass());
+        .withStates((Class<S>) empty.getClass())
+        .withDeleteEventsOnSnapshot();
   }
 
   /** Returns a ledger that counts every cent {@code factor} times. */

@@ -266,11 +266,15 @@ class GeneratedClassesTest {
           named, type, this::event, String.class, () -> "", (all, it) -> all + show(it), it -> it);
     }
 
+    PlainLoop<?, ?> warningProgram() {
+      PlainLoop<Object, String> program = eventProgram("Warning" + name);
+      program.type = program.type.warnOnLossyEvents();
+      return program;
+    }
+
     PlainLoop<?, ?> program() {
       if (isEvent) {
-        PlainLoop<Object, String> program = eventProgram(name);
-        program.type = program.type.strict();
-        return program;
+        return eventProgram(name);
       }
       return new PlainLoop<>(
               name, Integer.class, i -> i, type, () -> create(first(), ""), this::apply, this::show)
@@ -342,15 +346,15 @@ class GeneratedClassesTest {
     }
   }
 
-  /** What only a strict type refuses must cause a warning; everything else must be exact. */
+  /** What the default refuses must cause a warning; everything else must be exact. */
   private static void assertNoSilentLoss(
-      Generated event, PlainLoop<?, ?> byDefault, PlainLoop<?, ?> strict) {
-    if (byDefault.refusals.size() < strict.refusals.size() && !byDefault.firstWarnings.isEmpty()) {
-      assertThat(byDefault.firstWarnings)
-          .allMatch(it -> it.contains(event.type.getName()) && it.contains("strict()"));
+      Generated event, PlainLoop<?, ?> warning, PlainLoop<?, ?> byDefault) {
+    if (warning.refusals.size() < byDefault.refusals.size() && !warning.firstWarnings.isEmpty()) {
+      assertThat(warning.firstWarnings)
+          .allMatch(it -> it.contains(event.type.getName()) && it.contains("warnOnLossyEvents()"));
     } else {
-      byDefault.assertSameResults();
-      assertThat(byDefault.refusals).hasSameSizeAs(strict.refusals);
+      warning.assertSameResults();
+      assertThat(warning.refusals).hasSameSizeAs(byDefault.refusals);
     }
   }
 
@@ -364,11 +368,9 @@ class GeneratedClassesTest {
     compile(folder);
     List<PlainLoop<?, ?>> programs =
         classes.stream().<PlainLoop<?, ?>>map(Generated::program).toList();
-    Map<Generated, PlainLoop<?, ?>> byDefault = new LinkedHashMap<>();
-    classes.stream()
-        .filter(it -> it.isEvent)
-        .forEach(it -> byDefault.put(it, it.eventProgram("Default" + it.name)));
-    PlainLoop.run(folder, Stream.concat(programs.stream(), byDefault.values().stream()).toList());
+    Map<Generated, PlainLoop<?, ?>> warning = new LinkedHashMap<>();
+    classes.stream().filter(it -> it.isEvent).forEach(it -> warning.put(it, it.warningProgram()));
+    PlainLoop.run(folder, Stream.concat(programs.stream(), warning.values().stream()).toList());
     List<DynamicTest> tests = new ArrayList<>();
     for (int i = 0; i < classes.size(); i++) {
       Generated it = classes.get(i);
@@ -384,7 +386,7 @@ class GeneratedClassesTest {
       if (it.isEvent) {
         tests.add(
             dynamicTest(
-                name + ", by default", () -> assertNoSilentLoss(it, byDefault.get(it), program)));
+                name + ", with warnings", () -> assertNoSilentLoss(it, warning.get(it), program)));
       }
     }
     // Refusing everything, or never taking a snapshot, would be safe too.

@@ -61,7 +61,8 @@ class OrdinaryClassesTest {
                   (Class<Object>) emptyEvent.get().getClass(),
                   empty,
                   (state, event) -> add(state, numbered(words(state), words(event))))
-              .withStates((Class<Object>) empty.getClass());
+              .withStates((Class<Object>) empty.getClass())
+              .withDeleteEventsOnSnapshot();
     }
 
     /** Runs a step unless the case has ended, so that a failure does not affect the others. */

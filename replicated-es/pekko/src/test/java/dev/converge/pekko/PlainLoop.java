@@ -63,7 +63,10 @@ final class PlainLoop<E, S> {
     this.events = events;
     this.handler = handler;
     this.content = content;
-    this.type = EntityType.of(name, eventClass, id -> new Entity()).withStates(stateClass);
+    this.type =
+        EntityType.of(name, eventClass, id -> new Entity())
+            .withStates(stateClass)
+            .withDeleteEventsOnSnapshot();
   }
 
   /** Also compares what depends on the identity of objects, until there is a snapshot. */

@@ -12,6 +12,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.testkit.EntityLaws;
 import dev.converge.pekko.Deploys.Paid;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.text.DecimalFormat;
 import java.text.DecimalFormatSymbols;
 import java.text.NumberFormat;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +38,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -99,7 +102,7 @@ class SafePathTest {
   }
 
   private static final EntityType<Paid, Paid, Log> LOG =
-      type(Log::new, Log::add).withStates(Log.class);
+      type(Log::new, Log::add).withStates(Log.class).withDeleteEventsOnSnapshot();
 
   @Test
   void reactions_get_the_state_after_their_own_event() {
@@ -242,7 +245,7 @@ class SafePathTest {
   }
 
   @Test
-  void the_test_kits_name_the_field_and_fail_only_for_a_strict_type() {
+  void the_test_kits_fail_and_name_the_field() {
     var prices = type(Price::new, Price::add).withStates(Price.class);
     List<Consumer<EntityType<Paid, Paid, Price>>> kits =
         List.of(
@@ -254,11 +257,7 @@ class SafePathTest {
             },
             type -> EntityLaws.of(type).events(random -> new Paid(1)).histories(5).check());
     for (var kit : kits) {
-      assertThat(logged(() -> kit.accept(prices)))
-          .singleElement()
-          .asString()
-          .contains("Price.format");
-      assertThatThrownBy(() -> kit.accept(prices.strict()))
+      assertThatThrownBy(() -> kit.accept(prices))
           .hasMessageContainingAll("Price.format", "java.text.DecimalFormat", "transient");
     }
   }
@@ -266,7 +265,7 @@ class SafePathTest {
   record Ticket(UUID id, long cents) {}
 
   @Test
-  void a_random_empty_state_raises_the_alarm_and_fails_a_strict_test() {
+  void a_random_empty_state_raises_the_alarm_and_fails_a_test() {
     var type =
         type(
             () -> new Ticket(UUID.randomUUID(), 0),
@@ -275,12 +274,7 @@ class SafePathTest {
     pay(node, type, 1);
     assertThat(node.entities.status().differing().get("ledger/a"))
         .contains("emptyState() is not deterministic", "Ticket.id");
-    assertThat(logged(() -> EntityTestKit.of(type, "a")))
-        .singleElement()
-        .asString()
-        .contains("Ticket.id");
-    assertThatThrownBy(() -> EntityTestKit.of(type.strict(), "a"))
-        .hasMessageContaining("Ticket.id");
+    assertThatThrownBy(() -> EntityTestKit.of(type, "a")).hasMessageContaining("Ticket.id");
   }
 
   record Shared(LongSummaryStatistics all) {}
@@ -373,24 +367,49 @@ class SafePathTest {
 
   @Test
   @SuppressWarnings("NullOptional")
-  void a_null_optional_is_stored_with_a_warning_unless_the_type_is_strict() {
+  void a_null_optional_is_refused_and_those_that_were_stored_stay_readable() {
     var type = Deploys.type("notes", Noted.class, 0L, (sum, it) -> sum + it.text().length());
+    var lossy = type.warnOnLossyEvents();
     var event = new Noted("hi", null);
-    Node node = cluster.start("n1", type);
-    join(node.get(type, ID).run(event));
-    assertThat(join(node.get(type, ID).run(event)).state()).isEqualTo(4);
+    Node node = cluster.start("n1", lossy);
+    join(node.get(lossy, ID).run(event));
+    assertThat(join(node.get(lossy, ID).run(event)).state()).isEqualTo(4);
     assertThat(node.entities.warnings())
         .singleElement()
         .asString()
         .contains("Noted.tag", "instead of null")
         .doesNotContain("comparator");
 
-    var strict = type.strict();
-    Node refusing = deploy(cluster, node, strict);
-    assertThatThrownBy(() -> join(refusing.get(strict, ID).run(event)))
-        .hasMessageContainingAll("Noted.tag", "instead of null", "strict()");
-    assertThat(join(refusing.get(strict, ID).run(new Noted("hi", Optional.empty()))).state())
+    Node refusing = deploy(cluster, node, type);
+    assertThatThrownBy(() -> join(refusing.get(type, ID).run(event)))
+        .hasMessageContainingAll("Noted.tag", "instead of null", "warnOnLossyEvents()");
+    assertThat(join(refusing.get(type, ID).run(new Noted("hi", Optional.empty()))).state())
         .isEqualTo(6);
+  }
+
+  record Booked(@JsonFormat(pattern = "yyyy-MM-dd HH:mm") LocalDateTime at) {}
+
+  static final class Filtered {
+    public String name = "codes";
+    private Pattern format;
+  }
+
+  @Test
+  void nodes_and_kits_refuse_an_event_that_a_format_or_a_private_field_would_shorten() {
+    assertRefused(Booked.class, new Booked(LocalDateTime.of(2027, 1, 1, 9, 30, 45)), "Booked.at");
+    Filtered filtered = new Filtered();
+    filtered.format = Pattern.compile("[0-9]+");
+    assertRefused(Filtered.class, filtered, "Filtered.format");
+    assertThat(filtered.format).isNotNull();
+  }
+
+  private <E> void assertRefused(Class<E> events, E event, String field) {
+    var type = Deploys.type("lossy", events, 0L, (sum, it) -> sum + 1);
+    Node node = cluster.start(events.getSimpleName(), type);
+    assertThatThrownBy(() -> join(node.get(type, ID).run(event))).hasMessageContaining(field);
+    assertThat(state(node, type)).isZero();
+    assertThatThrownBy(() -> EntityTestKit.of(type, "a").at("a").run(event))
+        .hasMessageContaining(field);
   }
 
   record NotedAndTagged(Optional<String> tag, Object by) {}
@@ -436,7 +455,10 @@ class SafePathTest {
     var inferred =
         EntityType.of("inferred", () -> new Program<Paid, Cart>(Cart::new, Cart::add) {});
     var named = type(Cart::new, Cart::add).withStates(Cart.class);
-    for (var type : List.of(inferred.withStates(), named)) {
+    for (var type :
+        List.of(
+            inferred.withStates().withDeleteEventsOnSnapshot(),
+            named.withDeleteEventsOnSnapshot())) {
       Node node = cluster.start("n1", type);
       pay(node, type, 12);
       checkpoint(cluster, node, type, 12);

@@ -570,15 +570,26 @@ class SpawnedActorsTest {
   }
 
   @Test
-  void the_node_warns_if_it_stops_an_actor_that_has_timers() {
-    join(
-        entity()
-            .run(
-                sum ->
-                    sum.effect()
-                        .none()
-                        .thenRun(() -> sum.timers.startSingleTimer(add(1), Duration.ofDays(1)))));
-    LoggingTestKit.warn("its timers are cancelled").expect(kit.system(), () -> spawn(behavior()));
+  void a_pending_single_timer_keeps_an_idle_actor_alive_but_a_periodic_one_does_not() {
+    idleAfter(Duration.ofMillis(100), 1);
+    Duration day = Duration.ofDays(1);
+    join(entity().run(effect(sum -> sum.timers.startSingleTimer("close", add(1), day))));
+    ActorRef<Do> auction = actorOf("a");
+    AtomicReference<ActorRef<Do>> other = new AtomicReference<>();
+    Do poll =
+        effect(
+            sum -> {
+              other.set(sum.context.getSelf());
+              sum.timers.startTimerWithFixedDelay(add(1), day);
+            });
+    join(node.get(type, "b").run(poll));
+    probe.expectTerminated(other.get());
+    assertThat(actorOf("a")).isEqualTo(auction);
+
+    Duration longerThanIdle = Duration.ofMillis(500);
+    join(entity().run(effect(sum -> sum.timers.startSingleTimer("close", add(5), longerThanIdle))));
+    probe.expectMessage(5L);
+    probe.expectTerminated(auction);
   }
 
   @Test
@@ -718,29 +729,6 @@ class SpawnedActorsTest {
               actor.tell(add(1));
               return actor;
             });
-  }
-
-  @Test
-  void the_node_warns_if_it_stops_an_actor_before_its_receive_timeout() {
-    EntityType<Do, Added, Long> waiting =
-        ReplicatedEventSourcing.actorType("waiting", (context, timers, it) -> new Sum(context, it));
-    var other =
-        cluster.start(
-            "n2",
-            new Entities.Settings(Duration.ofMillis(100), LIMIT, 100, 10, Duration.ZERO),
-            waiting);
-    LoggingTestKit.warn("receive timeout")
-        .expect(
-            kit.system(),
-            () ->
-                join(
-                    other
-                        .get(waiting, "a")
-                        .run(
-                            effect(
-                                sum ->
-                                    sum.context.setReceiveTimeout(
-                                        LIMIT.multipliedBy(10), add(1))))));
   }
 
   @Test
@@ -909,7 +897,7 @@ class SpawnedActorsTest {
   }
 
   @Test
-  void an_actor_type_gets_a_warning_if_it_deletes_events_without_having_asked_for_that() {
+  void an_actor_type_keeps_its_events_unless_it_asks_for_their_deletion() {
     EntityType<Do, Added, Long> asks =
         ReplicatedEventSourcing.actorType(
             "asks",
@@ -920,13 +908,9 @@ class SpawnedActorsTest {
                     return RetentionCriteria.snapshotEvery(100, 2).withDeleteEventsOnSnapshot();
                   }
                 });
-    assertThat(node.entities.warnings()).isEmpty();
-    assertThat(cluster.start("n2", asks, type.withStates().keepHistory()).entities.warnings())
-        .isEmpty();
-    assertThat(cluster.start("n3", type.withStates()).entities.warnings())
-        .singleElement()
-        .asString()
-        .contains("'sum'", "keepHistory()", "withDeleteEventsOnSnapshot()");
+    assertThat(asks.keepsHistory()).isFalse();
+    assertThat(type.withStates().keepsHistory()).isTrue();
+    assertThat(type.withStates().compactWhenIdle().keepsHistory()).isFalse();
   }
 
   @Test

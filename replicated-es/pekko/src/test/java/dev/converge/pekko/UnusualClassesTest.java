@@ -275,7 +275,6 @@ class UnusualClassesTest {
             () -> "",
             (all, it) -> all + shown.apply(it) + ";",
             all -> all);
-    program.type = program.type.strict();
     programs.add(program);
     tests.add(
         dynamicTest(

@@ -166,7 +166,8 @@ class UserCodeTest {
                 id -> {
                   throw new NoClassDefFoundError("com/example/Missing");
                 })
-            .withStates(Balance.class);
+            .withStates(Balance.class)
+            .withDeleteEventsOnSnapshot();
     try (TestCluster alone = new TestCluster(own)) {
       TestCluster.Node first = alone.start("n1", ledger);
       Deploys.pay(first, ledger, 10);

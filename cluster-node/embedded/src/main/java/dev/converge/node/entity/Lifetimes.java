@@ -78,14 +78,10 @@ public final class Lifetimes {
   }
 
   private static void requireCompactable(EntityType<?, ?, ?> type) {
-    if (type.keepsHistory() || type.states() == null) {
+    if (type.states() == null) {
       throw new IllegalArgumentException(
-          "entity type '%s' has a lifetime, but cannot be compacted because it %s"
-              .formatted(
-                  type.name(),
-                  type.keepsHistory()
-                      ? "keeps its history; remove the lifetime or keepHistory(). An actor type needs withDeleteEventsOnSnapshot()"
-                      : "stores no snapshots; add withStates()"));
+          "entity type '%s' has a lifetime, but cannot be compacted because it stores no snapshots; add withStates()"
+              .formatted(type.name()));
     }
   }
 

@@ -161,7 +161,9 @@ class ReadJournalTest {
   private static final EntityType<Add, Add, Total> ERASED = EntityType.of("erased", Sum::new);
   private static final EntityType<Add, Add, Total> QUIET = EntityType.of("quiet", Sum::new);
   private static final EntityType<Add, Add, Total> HOT =
-      EntityType.<Add, Add, Total>of("hot", Tally::new).withStates(Total.class);
+      EntityType.<Add, Add, Total>of("hot", Tally::new)
+          .withStates(Total.class)
+          .withDeleteEventsOnSnapshot();
   private static final EntityType<Add, Add, Total> LEFT =
       ReplicatedEventSourcing.actorType("left", Tagged::new);
   private static final EntityType<Add, Add, Total> RIGHT =
@@ -474,7 +476,7 @@ class ReadJournalTest {
         () -> {
           CLOCK_AHEAD.addAndGet(Duration.ofMinutes(1).toMillis());
           assertThat(
-                  join(node.entities().feed().read(FeedCursor.START, 1, entity -> false))
+                  join(node.entities().feed().read(FeedCursor.OLDEST, 1, entity -> false))
                       .page()
                       .truncated())
               .isTrue();

@@ -73,7 +73,7 @@ class DeployTest {
   private final List<ConvergeNode> started = new ArrayList<>();
 
   private static EntityType<Paid, Paid, Balance> ledger(String name, int factor) {
-    return EntityType.of(name, () -> new Ledger(factor)).withStates();
+    return EntityType.of(name, () -> new Ledger(factor)).withStates().withDeleteEventsOnSnapshot();
   }
 
   private Peer peer(int n) {

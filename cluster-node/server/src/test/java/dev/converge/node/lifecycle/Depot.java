@@ -29,11 +29,13 @@ final class Depot {
   static final EntityType<Move, Move, Stock> STOCK =
       EntityType.<Move, Move, Stock>of("stock", Stocks::new)
           .withStates()
+          .withDeleteEventsOnSnapshot()
           .timer("expire", Stock::earliest, new Expire(List.of(), 0));
 
   static final EntityType<Step, Step, Order> ORDER =
       EntityType.<Step, Step, Order>of("order", Orders::new)
           .withStates()
+          .withDeleteEventsOnSnapshot()
           .timer("renew", Order::renewsAt, new Renew(""))
           .timer("remind", Order::remindsAt, new Remind())
           .onFinal("reserve", Booking.class, Depot::send)

@@ -36,9 +36,11 @@ final class Ledgers {
   static Deployment deployment(int version, BiFunction<String, Integer, CompletionStage<?>> hook) {
     EntityType<?, ? extends Referenced, ?> type =
         switch (version) {
-          case 0 -> EntityType.of("ledger", V0::new).withStates();
-          case WITH_TIPS -> EntityType.of("ledger", V1::new).withStates();
-          case WITH_REFUNDS -> EntityType.of("ledger", V2::new).withStates();
+          case 0 -> EntityType.of("ledger", V0::new).withStates().withDeleteEventsOnSnapshot();
+          case WITH_TIPS ->
+              EntityType.of("ledger", V1::new).withStates().withDeleteEventsOnSnapshot();
+          case WITH_REFUNDS ->
+              EntityType.of("ledger", V2::new).withStates().withDeleteEventsOnSnapshot();
           case WITH_FIXED_POINTS -> withFixedPoints(EntityType.of("ledger", V3::new));
           default -> withFixedPoints(EntityType.of("ledger", V4::new));
         };
@@ -53,6 +55,7 @@ final class Ledgers {
 
   private static <C, E, S> EntityType<C, E, S> withFixedPoints(EntityType<C, E, S> type) {
     return type.withStates()
+        .withDeleteEventsOnSnapshot()
         .revision(2)
         .migrateState(1, state -> state.put("points", state.path("points").asLong() / 2));
   }

@@ -27,11 +27,12 @@ final class Reminders {
   private static final List<String> CHANNELS = List.of("mail", "push");
 
   private static final EntityType<Notice, Notice, List<String>> INBOX =
-      EntityType.of("inbox", Inbox::new).withStates();
+      EntityType.of("inbox", Inbox::new).withStates().withDeleteEventsOnSnapshot();
 
   private static final EntityType<Signal, Signal, Bell> REMINDER =
       EntityType.of("reminder", Reminder::new)
           .withStates()
+          .withDeleteEventsOnSnapshot()
           .timer("ring", Bell::due, new Ring())
           .timerPerItem("alerts", Bell::alerts, (channel, due) -> new Alert(channel))
           .internal(Ring.class)

@@ -196,12 +196,17 @@ class SetAsideOnNodesTest {
   private static final EntityType<Change, Change, Account.State> ACCOUNT =
       ReplicatedEventSourcing.<Change, Change, Account.State>actorType(
               "account", it -> new Account(it.persistenceId()))
-          .withStates();
+          .concurrentWriters()
+          .withStates()
+          .withDeleteEventsOnSnapshot();
   private static final EntityType<Publish, Publish, String> POST =
-      ReplicatedEventSourcing.actorType("post", it -> new Post(it.persistenceId()));
+      ReplicatedEventSourcing.<Publish, Publish, String>actorType(
+              "post", it -> new Post(it.persistenceId()))
+          .concurrentWriters();
   private static final EntityType<Order.Command, Order.Event, String> ORDER =
-      ReplicatedEventSourcing.actorType(
-          "order", (context, timers, it) -> new Order(timers, it.persistenceId()));
+      ReplicatedEventSourcing.<Order.Command, Order.Event, String>actorType(
+              "order", (context, timers, it) -> new Order(timers, it.persistenceId()))
+          .concurrentWriters();
   private static final EntityType<Publish, Publish, StringJoiner> GUESTS =
       EntityType.of("guests", Guests::new);
 

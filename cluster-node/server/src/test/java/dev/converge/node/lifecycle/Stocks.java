@@ -42,7 +42,11 @@ record Stocks(ClockedCluster cluster) {
 
   static NodeBuilder addTo(NodeBuilder node) {
     return node.serve(
-        new DerivedType<>(EntityType.of("stock", Stock::new).withStates().linearizable()) {});
+        new DerivedType<>(
+            EntityType.of("stock", Stock::new)
+                .withStates()
+                .withDeleteEventsOnSnapshot()
+                .linearizable()) {});
   }
 
   /** Writes an even number of events, and has every node load them. */

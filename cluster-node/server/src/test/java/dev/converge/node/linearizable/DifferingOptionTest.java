@@ -39,9 +39,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DifferingOptionTest {
   private static final RunOptions PATIENT = RunOptions.DEFAULT.withLimit(Waits.LIMIT);
 
-  private static final EntityType<Add, Event, State> ORDINARY =
+  private static final EntityType<Add, Event, State> UNDECLARED =
       ReplicatedEventSourcing.actorType("account", it -> new Account(it.persistenceId(), true));
-  private static final EntityType<Add, Event, State> LINEARIZABLE = ORDINARY.linearizable();
+  private static final EntityType<Add, Event, State> ORDINARY = UNDECLARED.concurrentWriters();
+  private static final EntityType<Add, Event, State> LINEARIZABLE = UNDECLARED.linearizable();
 
   private final Set<Integer> withOption = ConcurrentHashMap.newKeySet();
   private ClusterTestKit cluster;

@@ -30,12 +30,14 @@ import dev.converge.node.testing.Waits;
 import dev.converge.node.testkit.ClusterTestKit;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.EntityTestKit;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.batch.Batch;
 import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.javadsl.PersistenceId;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
 import java.io.File;
 import java.net.http.HttpRequest;
@@ -74,13 +76,14 @@ class LinearizableTypesTest {
   private static final RunOptions PATIENT = RunOptions.DEFAULT.withLimit(Waits.LIMIT);
   private static final Duration BRIEFLY = Duration.ofMillis(500);
 
-  private static final EntityType<Add, Event, State> ORDINARY =
+  private static final EntityType<Add, Event, State> UNDECLARED =
       ReplicatedEventSourcing.entityType("plain", id -> new Account(id, false));
+  private static final EntityType<Add, Event, State> ORDINARY = UNDECLARED.concurrentWriters();
 
   private static final Map<String, EntityType<Add, Event, State>> TYPES =
       Map.of(
           "plain",
-          linearizable(ORDINARY),
+          linearizable(UNDECLARED),
           "actor",
           linearizable(
               ReplicatedEventSourcing.<Add, Event, State>actorType(
@@ -431,7 +434,7 @@ class LinearizableTypesTest {
           node -> nodes.node(node).entities().get(type.get(), "a");
       RunOptions before = PATIENT.withRequest(new OriginId("before"));
       done(at.apply(1).run(add("before", 10), before));
-      type.set(ORDINARY.linearizable());
+      type.set(UNDECLARED.linearizable());
       nodes.restart(1);
       nodes.restart(2);
       assertThat(done(at.apply(2).run(add("before", 10), before)).state().balance()).isEqualTo(10);
@@ -457,7 +460,7 @@ class LinearizableTypesTest {
   }
 
   @Test
-  void aSingleWriterClassGetsAWarningWithItsFirstEntityUntilItChooses() {
+  void aSingleWriterClassIsRefusedUntilItChooses() {
     AtomicInteger created = new AtomicInteger();
     Function<String, EntityType<Add, Event, State>> named =
         name ->
@@ -467,11 +470,19 @@ class LinearizableTypesTest {
                   created.incrementAndGet();
                   return new Account(id, false);
                 });
+    List<EntityType<Add, Event, ?>> undeclared =
+        List.of(
+            named.apply("plain").withStates(),
+            EntityType.of("supplied", () -> new Account(PersistenceId.of("supplied", "a"), false)),
+            ReplicatedEventSourcing.<Add, Event, State>nullableActorType(
+                "nullable", (context, timers, it) -> new Account(it.persistenceId(), true)));
+    for (var type : undeclared) {
+      assertThatThrownBy(() -> ClusterTestKit.start(1, type).close())
+          .hasMessageContainingAll(type.name(), "linearizable()", "concurrentWriters()");
+      assertThatThrownBy(() -> EntityTestKit.of(type, "a")).hasMessageContaining("linearizable()");
+    }
     List<EntityType<Add, Event, ?>> types =
         List.of(
-            named.apply("plain"),
-            ReplicatedEventSourcing.<Add, Event, State>nullableActorType(
-                "nullable", (context, timers, it) -> new Account(it.persistenceId(), true)),
             named.apply("concurrent").concurrentWriters(),
             named.apply("linearizable").linearizable().withStates());
     created.set(0);
@@ -479,10 +490,7 @@ class LinearizableTypesTest {
       assertThat(created).as("calls of a factory during the start").hasValue(0);
       var entities = one.node(1).entities();
       types.forEach(type -> done(entities.get(type, "a").run(add("first", 1), PATIENT)));
-      assertThat(entities.warnings())
-          .allSatisfy(it -> assertThat(it).contains("linearizable()", "concurrentWriters()"))
-          .map(it -> it.split("'", 3)[1])
-          .containsExactlyInAnyOrder("plain", "nullable");
+      assertThat(entities.warnings()).isEmpty();
     }
   }
 

@@ -22,7 +22,7 @@ import org.apache.pekko.pattern.StatusReply;
 
 public final class Auction extends ReplicatedEventSourcedBehavior<Command, Event, Lot> {
   public static final EntityType<Command, Event, Lot> TYPE =
-      ReplicatedEventSourcing.entityType("auction", Auction::new).withStates().keepHistory();
+      ReplicatedEventSourcing.entityType("auction", Auction::new).withStates();
 
   public static Behavior<Command> create(String id, Entities entities) {
     return ReplicatedEventSourcing.behavior(entities, TYPE, id);

@@ -21,7 +21,7 @@ import org.apache.pekko.pattern.StatusReply;
 
 public final class Cart extends ReplicatedEventSourcedBehavior<Command, Event, Items> {
   public static final EntityType<Command, Event, Items> TYPE =
-      ReplicatedEventSourcing.actorType("basket", Cart::new).withStates().keepHistory();
+      ReplicatedEventSourcing.actorType("basket", Cart::new).withStates();
 
   public static Behavior<Command> create(String id) {
     return ReplicatedEventSourcing.behavior(TYPE, id);

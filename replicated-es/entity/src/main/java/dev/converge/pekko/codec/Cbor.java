@@ -134,18 +134,28 @@ public abstract class Cbor<E> {
       return asCbor(event);
     }
     byte[] cbor = null;
+    boolean isLossSmall = false;
     try {
       cbor = asCbor(event);
       E decoded = decode(cbor);
-      // What earlier releases stored with a warning keeps its format too.
-      if (difference(event, decoded) == null || differences(event, decoded, true) == null) {
+      if (difference(event, decoded) == null) {
         return cbor;
       }
+      isLossSmall = differences(event, decoded, true) == null;
     } catch (WireException needsSerializer) {
       // The serializer's own failure is the one to report.
     }
-    byte[] serialized = Objects.requireNonNull(bound.encode(event));
-    return cbor == null || differences(event, decode(serialized), true) == null ? serialized : cbor;
+    try {
+      byte[] serialized = Objects.requireNonNull(bound.encode(event));
+      return cbor == null || differences(event, decode(serialized), !isLossSmall) == null
+          ? serialized
+          : cbor;
+    } catch (WireException e) {
+      if (cbor != null && isLossSmall) {
+        return cbor; // the check of its loss names the field
+      }
+      throw e;
+    }
   }
 
   private byte[] asCbor(E event) {
@@ -202,19 +212,11 @@ public abstract class Cbor<E> {
   }
 
   /**
-   * What an event loses when it is stored.
-   *
-   * @param message names the class, the field and the remedy
-   * @param isTolerated whether a type accepts it by default
-   */
-  public record Loss(String message, boolean isTolerated) {}
-
-  /**
-   * Returns null if a decoded event has all the information of its original. A custom codec decides
-   * for itself what that is.
+   * Describes what a decoded event has lost, with the class, the field and the remedy; null if it
+   * has all the information of its original. A custom codec decides for itself what that is.
    */
   @SuppressWarnings("unchecked") // the codec is that of the event
-  public static <E> @Nullable Loss loss(Object codec, E event, E decoded) {
+  public static <E> @Nullable String loss(Object codec, E event, E decoded) {
     String difference =
         codec instanceof Cbor<?> cbor ? ((Cbor<E>) cbor).difference(event, decoded) : null;
     if (difference == null) {
@@ -228,11 +230,9 @@ public abstract class Cbor<E> {
     String serializer =
         Differences.serializerOfLoss(
             Differences.Mode.EVENT, event, decoded, !isTolerated, graph.fields());
-    return new Loss(
-        serializer != null
-            ? PrivateFields.lossBy(serializer, what, place)
-            : PrivateFields.loss(what, place, isTolerated) + (isTolerated ? "" : graph.advice()),
-        isTolerated);
+    return serializer != null
+        ? PrivateFields.lossBy(serializer, what, place)
+        : PrivateFields.loss(what, place, isTolerated) + (isTolerated ? "" : graph.advice());
   }
 
   private byte[] encode(ObjectWriter with, E event) {

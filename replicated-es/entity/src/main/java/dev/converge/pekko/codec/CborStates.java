@@ -319,38 +319,29 @@ public abstract class CborStates<S> {
     if (obstacle != null) {
       throw new WireException(obstacle, null);
     }
-    return snapshot(state, false);
-  }
-
-  /** Works like {@link #encodeVerified} for tests, which accept the losses that 0.5.0 accepted. */
-  public byte[] encodeTolerantly(S state) {
-    return snapshot(state, true);
-  }
-
-  private byte[] snapshot(S state, boolean isTolerant) {
     try {
-      return asCbor(state, isTolerant);
+      return asCbor(state);
     } catch (WireException e) {
       byte[] serialized = bound.encode(state);
       if (serialized == null
-          || differences(Differences.Mode.STATE, state, decode(serialized), isTolerant) != null) {
+          || differences(Differences.Mode.STATE, state, decode(serialized), false) != null) {
         throw e;
       }
       return serialized;
     }
   }
 
-  private byte[] asCbor(S state, boolean isTolerant) {
+  private byte[] asCbor(S state) {
     if (!withPrivate.get().isPresent()) {
-      return verified(forms.get(), state, isTolerant);
+      return verified(forms.get(), state);
     }
     // Earlier releases stored all fields of a case class, and expect them in a snapshot.
     boolean prefersAll = graph().writesParameters();
     byte[] bytes;
     try {
-      bytes = verified(prefersAll ? complete() : forms.get(), state, isTolerant);
+      bytes = verified(prefersAll ? complete() : forms.get(), state);
     } catch (WireException needsOtherForm) {
-      bytes = verified(prefersAll ? forms.get() : complete(), state, isTolerant);
+      bytes = verified(prefersAll ? forms.get() : complete(), state);
     }
     return privateFields().isEmpty()
         ? bytes
@@ -391,11 +382,11 @@ public abstract class CborStates<S> {
     return Arrays.equals(markIncomplete(tag()), Arrays.copyOf(snapshot, TAG_BYTES));
   }
 
-  private byte[] verified(Forms with, S state, boolean isTolerant) {
+  private byte[] verified(Forms with, S state) {
     byte[] bytes = write(with.inOrder(), state);
     S back = decode(bytes);
     byte[] again = write(with.inOrder(), back);
-    String difference = differences(Differences.Mode.STATE, state, back, isTolerant);
+    String difference = differences(Differences.Mode.STATE, state, back, false);
     // A component declared as HashSet or HashMap has no order to keep.
     if (difference != null || (!same(bytes, again) && !same(canonical(state), canonical(back)))) {
       boolean isTolerated =
@@ -403,7 +394,7 @@ public abstract class CborStates<S> {
       String place = difference == null ? "it" : difference;
       String serializer =
           Differences.serializerOfLoss(
-              Differences.Mode.STATE, state, back, isTolerant, graph().fields());
+              Differences.Mode.STATE, state, back, false, graph().fields());
       throw new WireException(
           serializer != null
               ? PrivateFields.lossBy(serializer, "a state of type " + name(), place)

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The differences between a value and its decoded copy that cause a warning instead of a failure.
- * Version 0.5.0 overlooked them, so stored events and states may have them.
+ * The differences between a value and its decoded copy that count as small. They have remedies of
+ * their own, and stored events and states may have them.
  */
 final class Tolerance {
   private static final Pattern LIVE_VIEW =

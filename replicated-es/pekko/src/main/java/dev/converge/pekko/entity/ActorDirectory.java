@@ -66,13 +66,6 @@ final class ActorDirectory {
           .forEach(it -> EntityKind.warn(type, runtime.handlerChecks(type.name()), it));
       if (ActorClasses.of(type) instanceof ActorLink.Spawner spawner) {
         spawners.put(type.name(), spawner);
-        if (type.states() != null && !type.keepsHistory() && !spawner.deletesEvents()) {
-          EntityKind.warn(
-              type,
-              runtime.handlerChecks(type.name()),
-              "withStates() lets compaction delete its events after converge.entities.retention, which Pekko does only on request;"
-                  + " add keepHistory() to keep them, or confirm the deletion with withDeleteEventsOnSnapshot() in retentionCriteria()");
-        }
       }
     }
   }

@@ -35,9 +35,6 @@ public interface ActorLink {
     /** Starts an actor for commands that have none. */
     Actor spawn(ActorSystem<?> system, String id, ActorLink link);
 
-    /** Returns whether the type's class asks for the deletion of its events. */
-    boolean deletesEvents();
-
     /** Uses a system's serializers. That of a node does not replace one that was chosen. */
     void serializeWith(ClassicActorSystemProvider system, boolean isChosen);
 
@@ -58,7 +55,9 @@ public interface ActorLink {
     /** Queues the commands of an earlier actor before all others. */
     void inherit(List<Request> requests);
 
-    /** Returns whether the actor has commands, or awaits the result of a future. */
+    /**
+     * Returns whether the actor has commands, or awaits a single timer or the result of a future.
+     */
     boolean isWorking();
 
     /** Returns the number of commands in its stash, which has a limit of its own. */

@@ -749,6 +749,11 @@ public final class EntityRuntime implements EntityHost {
     return lifetimes;
   }
 
+  /** Returns whether neither its definition nor the configuration lets a type be compacted. */
+  public boolean keepsHistory(EntityType<?, ?, ?> type) {
+    return type.keepsHistory() && !lifetimes.containsKey(type.name());
+  }
+
   /** Returns the node's memory budget. */
   MemoryBudget budget() {
     return budget;

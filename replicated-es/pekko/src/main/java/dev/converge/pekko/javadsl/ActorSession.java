@@ -72,7 +72,7 @@ final class ActorSession implements ActorLink.Actor {
   private volatile @Nullable Duration dismissal;
 
   /** Null for a spawned actor. */
-  @Nullable TrackedTimers timers;
+  volatile @Nullable TrackedTimers timers;
 
   volatile boolean isRunningCommand;
 
@@ -177,8 +177,10 @@ final class ActorSession implements ActorLink.Actor {
 
   @Override
   public boolean isWorking() {
-
-    return isRunningCommand
+    TrackedTimers tracked = timers;
+    // The timers come first, because the actor takes a timer's message before it refreshes them.
+    return (tracked != null && tracked.hasSingle())
+        || isRunningCommand
         || !waiting.isEmpty()
         || stash.stream().anyMatch(it -> !it.response.isDone());
   }

@@ -6,6 +6,7 @@ import dev.converge.pekko.ActorClasses;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ExampleEntity;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.SingleWriter;
 import dev.converge.pekko.TypeCodecs.EntityClasses;
 import dev.converge.pekko.entity.ActorLink;
 import dev.converge.pekko.types.ActorSerializers;
@@ -32,28 +33,28 @@ final class ActorType
   final String name;
   private final ActorFactory<Object, Object, Object> factory;
   private final boolean isNullable;
-  private final RetentionCriteria retention;
+  private final ReplicatedEventSourcedBehavior<Object, Object, Object> example;
   private final SystemSerializers serializers;
 
   private ActorType(String name, ActorFactory<?, ?, ?> factory, boolean isNullable) {
     this.name = name;
     this.factory = (ActorFactory<Object, Object, Object>) factory;
     this.isNullable = isNullable;
-    var example = ExampleEntity.of(this::withoutActor);
+    this.example = ExampleEntity.of(this::withoutActor);
     this.serializers = new SystemSerializers(example.getClass().getClassLoader());
     if (!isNullable && example.emptyState() == null) {
       throw new IllegalArgumentException(
           "emptyState() of entity type '%s' returns null; define it with nullableActorType"
               .formatted(name));
     }
-    this.retention = example.retentionCriteria();
   }
 
   static <C, E, S> EntityType<C, E, S> define(
       String name, ActorFactory<C, E, ?> factory, boolean isNullable) {
     ActorType actors = new ActorType(name, factory, isNullable);
     var type = new EntityType<>(name, actors.plain().events(), actors);
-    return (EntityType<C, E, S>) actors.retention.applyTo(type);
+    return (EntityType<C, E, S>)
+        SingleWriter.marked(actors.example.retentionCriteria().applyTo(type), actors.example);
   }
 
   static ActorType of(EntityType<?, ?, ?> type) {
@@ -114,7 +115,7 @@ final class ActorType
 
   private Behavior<Object> start(
       ActorContext<Object> context, TimerScheduler<Object> timers, ActorSession session) {
-    TrackedTimers tracked = session.isManaged ? new TrackedTimers(context, timers) : null;
+    TrackedTimers tracked = session.isManaged ? new TrackedTimers(timers) : null;
     session.timers = tracked;
 
     var ownTimers = tracked == null ? timers : tracked.timers();
@@ -142,11 +143,6 @@ final class ActorType
   @Override
   public void serializeWith(ClassicActorSystemProvider system, boolean isChosen) {
     serializers.use(system.classicSystem(), isChosen);
-  }
-
-  @Override
-  public boolean deletesEvents() {
-    return retention.deletesEvents;
   }
 
   /** Returns an unused name for a system actor. */

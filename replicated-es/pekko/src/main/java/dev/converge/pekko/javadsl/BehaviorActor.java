@@ -124,7 +124,12 @@ final class BehaviorActor extends ExtensibleBehavior<Object> {
       }
     }
     session.isRunningCommand = command != null;
-    return next();
+    Behavior<Object> next = next();
+    TrackedTimers timers = session.timers;
+    if (timers != null) {
+      timers.refresh();
+    }
+    return next;
   }
 
   /** Accepts the node's commands. Those that follow a passivation are left to the successor. */

@@ -31,7 +31,7 @@ final class DismissedActor {
       ActorLink link,
       @Nullable ActorInstance instance,
       Duration grace) {
-    Objects.requireNonNull(session.timers).dismiss(session.id);
+    Objects.requireNonNull(session.timers).cancelAll();
     // Unlike a cancellation, this also disarms a timeout that is already in the mailbox.
     context.setReceiveTimeout(MAX_GRACE, ActorInbox.Wake.PLAIN);
     context.scheduleOnce(

@@ -9,7 +9,8 @@ import org.apache.pekko.actor.typed.BackoffSupervisorStrategy;
  * it is replicated, so two nodes can accept commands that exclude each other. Either make its type
  * {@linkplain dev.converge.pekko.EntityType#linearizable linearizable}, or let its event handler
  * accept every event in every state and declare {@link
- * dev.converge.pekko.EntityType#concurrentWriters}. A node warns of a type that does neither.
+ * dev.converge.pekko.EntityType#concurrentWriters}. Nodes and test kits refuse a type that does
+ * neither.
  *
  * @param <C> the command type
  * @param <E> the event type

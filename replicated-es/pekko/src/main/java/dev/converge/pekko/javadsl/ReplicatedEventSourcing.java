@@ -5,6 +5,7 @@ import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ExampleEntity;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.SingleWriter;
 import dev.converge.pekko.types.ReplyRefs;
 import java.util.Optional;
 import java.util.function.Function;
@@ -30,7 +31,8 @@ public final class ReplicatedEventSourcing {
 
   /**
    * Defines an entity type whose commands run in Pekko actors. If the application has not spawned
-   * one for an entity, the node starts it for a command, and stops it when it is idle.
+   * one for an entity, the node starts it for a command, and stops it when it is idle and has no
+   * pending single timer.
    *
    * @throws IllegalArgumentException if the name is invalid, or the empty state is null
    */
@@ -110,10 +112,8 @@ public final class ReplicatedEventSourcing {
               + name
               + "' returns null; return a state that means empty, or use nullableActorType");
     }
-    return example
-        .retentionCriteria()
-        .applyTo(
-            new EntityType<>(name, EntityType.<C, E, S>of(name, () -> example).events(), byId));
+    var type = new EntityType<>(name, EntityType.<C, E, S>of(name, () -> example).events(), byId);
+    return SingleWriter.marked(example.retentionCriteria().applyTo(type), example);
   }
 
   /**

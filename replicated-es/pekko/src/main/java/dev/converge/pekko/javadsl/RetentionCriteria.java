@@ -5,7 +5,7 @@ import dev.converge.pekko.EntityType;
 /** Whether an actor's type stores snapshots, and whether its events may be compacted. Immutable. */
 public final class RetentionCriteria {
   private final boolean storesSnapshots;
-  final boolean deletesEvents;
+  private final boolean deletesEvents;
 
   private RetentionCriteria(boolean storesSnapshots, boolean deletesEvents) {
     this.storesSnapshots = storesSnapshots;
@@ -31,9 +31,7 @@ public final class RetentionCriteria {
   }
 
   <C, E, S> EntityType<C, E, S> applyTo(EntityType<C, E, S> type) {
-    if (!storesSnapshots) {
-      return type;
-    }
-    return deletesEvents ? type.withStates() : type.withStates().keepHistory();
+    EntityType<C, E, S> stored = storesSnapshots ? type.withStates() : type;
+    return deletesEvents ? stored.withDeleteEventsOnSnapshot() : stored;
   }
 }

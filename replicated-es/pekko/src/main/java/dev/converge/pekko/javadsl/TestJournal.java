@@ -15,6 +15,7 @@ import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.KitChecks;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.StoredStates;
 import dev.converge.pekko.entity.ActorLink;
 import dev.converge.pekko.value.Copies;
 import java.util.ArrayList;
@@ -131,7 +132,7 @@ final class TestJournal implements ActorLink {
     Object after = trial.finish();
     CopyingModel.checkCopyable(model, after);
     if (type.states() != null) {
-      var unused = checks.snapshot(type.states(), after);
+      var unused = StoredStates.current(type.states()).encode(after);
     }
     state = after;
     events.addAll(more);

@@ -2,30 +2,25 @@ package dev.converge.pekko.javadsl;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The timers of an actor that the node has started. Pekko does not list them, so the application
- * gets a proxy. Confined to the actor.
+ * gets a proxy. Confined to the actor, except for {@link #hasSingle}.
  */
 final class TrackedTimers {
-  private static final Logger LOG = LoggerFactory.getLogger(TrackedTimers.class);
-  private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
-
-  private final ActorContext<Object> context;
   private final TimerScheduler<Object> timers;
 
-  private final Set<Object> keys = new HashSet<>();
-  private int pruneAt = 8;
+  /** The keys of the single timers, of which some may have fired. */
+  private final Set<Object> singles = new LinkedHashSet<>();
 
-  TrackedTimers(ActorContext<Object> context, TimerScheduler<Object> timers) {
-    this.context = context;
+  private int pruneAt = 8;
+  private volatile boolean hasSingle;
+
+  TrackedTimers(TimerScheduler<Object> timers) {
     this.timers = timers;
   }
 
@@ -36,12 +31,15 @@ final class TrackedTimers {
             TimerScheduler.class.getClassLoader(),
             new Class<?>[] {TimerScheduler.class},
             (proxy, method, arguments) -> {
-              if (keys.size() > pruneAt) {
-                keys.removeIf(key -> !timers.isTimerActive(key));
-                pruneAt = 8 + 2 * keys.size();
+              if (singles.size() > pruneAt) {
+                singles.removeIf(key -> !timers.isTimerActive(key));
+                pruneAt = 8 + 2 * singles.size();
               }
-              if (method.getName().startsWith("start")) {
-                keys.add(arguments[0]);
+              if (method.getName().equals("startSingleTimer")) {
+                singles.add(arguments[0]);
+                hasSingle = true;
+              } else if (method.getName().startsWith("start")) {
+                singles.remove(arguments[0]);
               }
               try {
                 return method.invoke(timers, arguments);
@@ -51,16 +49,22 @@ final class TrackedTimers {
             });
   }
 
-  /** Cancels the timers, which a successor would start again on its recovery. */
-  void dismiss(PersistenceId id) {
-    if ((keys.stream().anyMatch(timers::isTimerActive)
-            || context.classicActorContext().receiveTimeout().isFinite()
-            || !context.getChildren().isEmpty())
-        && WARNED.add(id.entityTypeHint())) {
-      LOG.warn(
-          "the node stops its actor of {}, which is idle or replaced, so its timers are cancelled, its receive timeout ends and its children stop; spawn the actor yourself, or use a durable timer. This is logged once for each type",
-          id.id());
+  /** Returns whether a single timer was pending at the last {@link #refresh}, or started since. */
+  boolean hasSingle() {
+    return hasSingle;
+  }
+
+  /** Notices the timers that have fired or were cancelled. */
+  void refresh() {
+    Iterator<Object> keys = singles.iterator();
+    while (keys.hasNext() && !timers.isTimerActive(keys.next())) {
+      keys.remove();
     }
+    hasSingle = !singles.isEmpty();
+  }
+
+  /** Cancels the timers, which a successor would start again on its recovery. */
+  void cancelAll() {
     timers.cancelAll();
   }
 }

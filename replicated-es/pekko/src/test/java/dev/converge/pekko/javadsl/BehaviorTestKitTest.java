@@ -294,23 +294,14 @@ class BehaviorTestKitTest {
   }
 
   @Test
-  void the_kit_refuses_a_field_that_cannot_be_copied_only_for_a_strict_type() {
+  void the_kit_refuses_a_field_that_cannot_be_copied() {
     EntityType<Built, Built, Log> type =
         ReplicatedEventSourcing.actorType(
             "log", (context, timers, replication) -> new Logging(replication));
-    EventSourcedBehaviorTestKit<Built, Built, Log> kit =
-        EventSourcedBehaviorTestKit.create(
-            ACTORS.system(), ReplicatedEventSourcing.behavior(type, "a"));
-    assertThat(kit.runCommand(new Built("hall")).state().text()).hasToString("hall");
-
-    EntityType<Built, Built, Log> strict =
-        ReplicatedEventSourcing.<Built, Built, Log>actorType(
-                "strict-log", (context, timers, replication) -> new Logging(replication))
-            .strict();
     assertThatThrownBy(
             () ->
                 EventSourcedBehaviorTestKit.create(
-                    ACTORS.system(), ReplicatedEventSourcing.behavior(strict, "a")))
+                    ACTORS.system(), ReplicatedEventSourcing.behavior(type, "a")))
         .hasMessageContainingAll("Log.text", "cannot be copied");
   }
 
@@ -342,7 +333,7 @@ class BehaviorTestKitTest {
   }
 
   @Test
-  void a_private_actor_reference_is_left_out_of_an_event() {
+  void a_private_actor_reference_is_left_out_of_an_event_if_the_type_accepts_that() {
     EntityType<Asked, Asked, Integer> type =
         ReplicatedEventSourcing.actorType(
             "desk", (context, timers, replication) -> new Reception(replication));
@@ -351,7 +342,7 @@ class BehaviorTestKitTest {
     asked.replyTo = replies.ref();
     EventSourcedBehaviorTestKit<Asked, Asked, Integer> kit =
         EventSourcedBehaviorTestKit.create(
-            ACTORS.system(), ReplicatedEventSourcing.behavior(type, "a"));
+            ACTORS.system(), ReplicatedEventSourcing.behavior(type.warnOnLossyEvents(), "a"));
     assertThat(kit.runCommand(asked).event().replyTo).isNull();
     replies.expectMessage(1);
   }

@@ -49,7 +49,8 @@ public record EntityKind<C, E, S>(
       HandlerChecks checks,
       Consumer<String> findings) {
     Consumer<String> warnings = cause -> warn(type, checks, cause);
-    SingleWriter.warning(type, entity).ifPresent(warnings);
+    // Registration does not see the class of a type that was defined with a function of the id.
+    SingleWriter.requireChoice(SingleWriter.marked(type, entity));
     EntityModel<S, E> model = GuardedModel.checking(entity.model(), checks, findings, warnings);
     return of(type, entity, model, findings, warnings);
   }

@@ -126,7 +126,7 @@ public final class EntityMaintenance {
   public boolean mayCompactTo(String key, StoredSnapshot snapshot) {
     EntityType<?, ?, ?> type = runtime.types().get(Keys.typeOf(key));
     if (type == null
-        || type.keepsHistory()
+        || runtime.keepsHistory(type)
         || !exchange.isAgreed(type.name())
         || waitsForHook(type, key, snapshot)) {
       return false;
@@ -150,7 +150,7 @@ public final class EntityMaintenance {
    */
   public Optional<StoredSnapshot> snapshotOfAll(String key, Frontier frontier) {
     EntityType<?, ?, ?> type = runtime.types().get(Keys.typeOf(key));
-    if (type == null || type.keepsHistory() || !exchange.isAgreed(type.name())) {
+    if (type == null || runtime.keepsHistory(type) || !exchange.isAgreed(type.name())) {
       return Optional.empty();
     }
     OptionalSteps steps = runtime.optionalSteps();

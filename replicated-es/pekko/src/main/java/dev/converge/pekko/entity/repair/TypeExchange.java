@@ -70,7 +70,7 @@ final class TypeExchange {
   TypeExchange(EntityRuntime runtime) {
     this.parts = runtime.parts();
     this.options = runtime.options();
-    runtime.types().values().forEach(type -> code.put(type.name(), describe(type)));
+    runtime.types().values().forEach(type -> code.put(type.name(), describe(type, runtime)));
     runtime
         .lifetimes()
         .forEach(
@@ -116,12 +116,12 @@ final class TypeExchange {
   }
 
   /** Nodes compare this text, so a change to it pauses compaction during a rolling upgrade. */
-  private static String describe(EntityType<?, ?, ?> type) {
+  private static String describe(EntityType<?, ?, ?> type, EntityRuntime runtime) {
     return "revision "
         + type.revision()
         + (type.upcasters().isEmpty() ? "" : ", upcasters " + type.upcasters().keySet())
         + StoredStates.fingerprints(type)
-        + (type.keepsHistory() ? ", keeps history" : "")
+        + (type.states() != null && runtime.keepsHistory(type) ? ", keeps history" : "")
         + (type.isLinearizable() ? ", " + LinearizableOptions.OPTION : "")
         + (type.states() instanceof ReplaceableStates ? LinearizableOptions.BUILT_IN : "");
   }
