@@ -111,9 +111,9 @@ public final class ConvergeClient implements AutoCloseable {
     return new DocumentClient(entities(type), id);
   }
 
-  /** Calls {@link #run(Batch, Write)} with {@link Write#LOCAL}. */
+  /** Calls {@link #run(Batch, Write)} with {@link Write#DEFAULT}. */
   public CompletionStage<List<Entity>> run(Batch batch) {
-    return run(batch, Write.LOCAL);
+    return run(batch, Write.DEFAULT);
   }
 
   /**
@@ -128,7 +128,7 @@ public final class ConvergeClient implements AutoCloseable {
     JsonNode body = batch.body();
     return Later.map(
         transport
-            .request("POST", "/v1/batch", "write=" + write.level())
+            .request("POST", "/v1/batch", write.query())
             .level(write.level())
             .forEntity(body.at("/commands/0/id").asText())
             .body(body)

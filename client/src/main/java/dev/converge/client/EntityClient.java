@@ -33,9 +33,9 @@ public final class EntityClient {
     return path() + "/" + Transport.id(id);
   }
 
-  /** Calls {@link #run(String, Command, Write)} with {@link Write#LOCAL}. */
+  /** Calls {@link #run(String, Command, Write)} with {@link Write#DEFAULT}. */
   public CompletionStage<Entity> run(String id, Command command) {
-    return run(id, command, Write.LOCAL);
+    return run(id, command, Write.DEFAULT);
   }
 
   /**
@@ -65,7 +65,7 @@ public final class EntityClient {
 
   private Request request(String id, Command command, Write write) {
     return transport
-        .request("POST", path(id), "write=" + write.level())
+        .request("POST", path(id), write.query())
         .forEntity(id)
         .level(write.level())
         .endingFirst()
@@ -84,7 +84,7 @@ public final class EntityClient {
   public CompletionStage<Entity> runAsOf(Entity seen, Command command, Write write) {
     return seen(
         transport
-            .request("POST", path(seen.id()), "seen=context&write=" + write.level())
+            .request("POST", path(seen.id()), Request.joined("seen=context", write.query()))
             .forEntity(seen.id())
             .level(write.level())
             .body(command.body())
@@ -93,9 +93,9 @@ public final class EntityClient {
             .key(write.key().orElseGet(transport::newKey)));
   }
 
-  /** Calls {@link #batch(List, Write)} with {@link Write#LOCAL}. */
+  /** Calls {@link #batch(List, Write)} with {@link Write#DEFAULT}. */
   public CompletionStage<List<BatchResult>> batch(List<Queued> commands) {
-    return batch(commands, Write.LOCAL);
+    return batch(commands, Write.DEFAULT);
   }
 
   /**
@@ -119,7 +119,7 @@ public final class EntityClient {
     }
     return Later.map(
         transport
-            .request("POST", path(), "write=" + write.level())
+            .request("POST", path(), write.query())
             .forEntity(all.path(0).path("id").asText())
             .level(write.level())
             .body(body)
@@ -129,21 +129,24 @@ public final class EntityClient {
         answer -> BatchResult.of(answer, all));
   }
 
-  /** Reads the entity, including every change that this session has observed. */
+  /**
+   * Reads the entity, including every change that this session has observed. The read of a
+   * linearizable type is linearizable.
+   */
   public CompletionStage<Entity> get(String id) {
-    return get(id, session.tokens().isEmpty() ? Read.LOCAL : Read.SESSION);
+    return get(id, Read.SESSION);
   }
 
   /**
    * Reads the entity at the given consistency level. An entity without events has its empty state.
    */
   public CompletionStage<Entity> get(String id, Read read) {
-    Read level = read == Read.SESSION && session.tokens().isEmpty() ? Read.LOCAL : read;
+    boolean isNewSession = read == Read.SESSION && session.tokens().isEmpty();
     return seen(
         transport
-            .request("GET", path(id), "consistency=" + level.word())
+            .request("GET", path(id), isNewSession ? "" : "consistency=" + read.word())
             .forEntity(id)
-            .level(level.word())
+            .level((isNewSession ? Read.LOCAL : read).word())
             .after(session));
   }
 

@@ -190,7 +190,10 @@ final class Request {
 
   /** Sets the consistency level, for which the node may have to wait for others. */
   Request level(String name) {
-    wait = name.equals("local") ? Duration.ZERO : WAIT_FOR_OTHERS;
+    wait =
+        name.equals(Write.LOCAL.level()) || name.equals(Write.DEFAULT.level())
+            ? Duration.ZERO
+            : WAIT_FOR_OTHERS;
     return this;
   }
 
@@ -226,6 +229,11 @@ final class Request {
               });
     }
     return answer;
+  }
+
+  /** Joins two query strings, either of which may be empty. */
+  static String joined(String first, String second) {
+    return first.isEmpty() || second.isEmpty() ? first + second : first + "&" + second;
   }
 
   static Throwable cause(Throwable error) {
@@ -364,10 +372,11 @@ final class Request {
         (endsFirst || (isAfterSession && !tokens.isEmpty())) && course.changes() && wait.isZero();
     String all =
         mayWait
-            ? query
-                + "&timeout="
-                + Math.max(1, Math.min(MAX_TIMEOUT_MILLIS, limit.toMillis() * 2 / 3))
-                + "ms"
+            ? joined(
+                query,
+                "timeout="
+                    + Math.max(1, Math.min(MAX_TIMEOUT_MILLIS, limit.toMillis() * 2 / 3))
+                    + "ms")
             : query;
     return all.isEmpty() ? "" : "?" + all;
   }

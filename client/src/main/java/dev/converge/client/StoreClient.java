@@ -91,7 +91,7 @@ public final class StoreClient {
    *     not reach the requested number of nodes in time (see {@link ProblemException#stands})
    */
   public CompletionStage<Value> update(String key, Operation operation, Write write) {
-    Request request = transport.request("POST", path(key), "write=" + write.level());
+    Request request = transport.request("POST", path(key), write.query());
     // The caller may repeat a key of its own. After a move, only the worker that received the first
     // attempt recognizes it, so such a request must not follow its partition.
     return Later.map(
@@ -187,7 +187,7 @@ public final class StoreClient {
     }
     return Later.map(
         transport
-            .request("POST", "/v1/data", "write=" + write.level())
+            .request("POST", "/v1/data", write.query())
             .level(write.level())
             .forStoreKey(all.path(0).path("key").asText())
             .body(body)

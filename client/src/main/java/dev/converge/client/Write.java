@@ -11,7 +11,13 @@ import org.jspecify.annotations.Nullable;
  * @param idempotencyKey the key by which retries are deduplicated; null to generate a new key
  */
 public record Write(String level, @Nullable String idempotencyKey) {
-  /** Waits only for the node that receives the request. */
+  /**
+   * Leaves the level to the node: the one configured for the entity type, else {@link #FINAL} for a
+   * claim, and else that of the receiving node alone.
+   */
+  public static final Write DEFAULT = new Write("default", null);
+
+  /** Waits only for the node that receives the request, even for a claim, which may still lose. */
   public static final Write LOCAL = new Write("local", null);
 
   /** Waits for a majority of the replicas. */
@@ -39,6 +45,11 @@ public record Write(String level, @Nullable String idempotencyKey) {
    */
   public Write key(String name) {
     return new Write(level, name);
+  }
+
+  /** Returns the query parameter for the level; empty for the default. */
+  String query() {
+    return level.equals(DEFAULT.level) ? "" : "write=" + level;
   }
 
   Optional<String> key() {

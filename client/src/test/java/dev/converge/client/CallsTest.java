@@ -419,7 +419,7 @@ class CallsTest {
     try (ConvergeClient patient = client(Duration.ofMinutes(5), Duration.ofMinutes(2))) {
       join(patient.newSession().counter("c").increment(1));
     }
-    assertThat(first.asked).singleElement().asString().endsWith("&timeout=60000ms");
+    assertThat(first.asked).singleElement().asString().endsWith("?timeout=60000ms");
   }
 
   @Test

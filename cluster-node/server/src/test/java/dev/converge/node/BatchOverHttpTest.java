@@ -141,7 +141,10 @@ class BatchOverHttpTest {
         problem(422, ann, batch(own, patch("job", "fail/x", "'team':'a','title':7")));
     String create =
         patch("job", "fail/there", "'team':'a'").replace("'body'", "'ifNoneMatch':'*','body'");
-    JsonNode exists = problem(412, ann, batch(own, create));
+    JsonNode exists = json(node.send(ann, "POST", BATCH + "?write=local", batch(own, create)));
+    assertThat(exists.path("status").asInt()).isEqualTo(412);
+    assertThat(problem(400, ann, batch(own, create)).path("detail").asText())
+        .contains("cannot be checked across nodes", "write=local");
 
     for (JsonNode problem : List.of(denied, invalid, exists)) {
       assertThat(problem.path("part").asInt()).isEqualTo(1);
@@ -200,7 +203,7 @@ class BatchOverHttpTest {
     JsonNode refused =
         problem(422, OPERATOR, batch(increment("room/paid"), claim.formatted("take")));
     assertThat(refused.path("part").asInt()).isEqualTo(1);
-    assertThat(refused.path("detail").asText()).contains("take it first with write=final");
+    assertThat(refused.path("detail").asText()).contains("take it first, and then run the batch");
     assertThat(count("room%2Fpaid")).isZero();
 
     String release = batch(increment("room/paid"), claim.formatted("release"));

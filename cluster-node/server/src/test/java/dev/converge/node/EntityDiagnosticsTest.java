@@ -9,6 +9,7 @@ import dev.converge.node.testkit.ClusterTestKit;
 import dev.converge.pekko.EntityTestKit;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.javadsl.CommandHandler;
 import dev.converge.pekko.javadsl.EventHandler;
 import dev.converge.pekko.javadsl.EventSourcedBehavior;
@@ -124,7 +125,14 @@ class EntityDiagnosticsTest {
       var undecided =
           cluster.node(1).entityRefFor(type, "x").ask(to -> new Hold("ada"), Waits.LIMIT);
       await("the event")
-          .until(() -> entity.get().toCompletableFuture().join().state().equals("ada"));
+          .until(
+              () ->
+                  entity
+                      .get(ReadLevel.local(), null)
+                      .toCompletableFuture()
+                      .join()
+                      .state()
+                      .equals("ada"));
       cluster.stop(1);
 
       first.tell(new Hold("bob"));

@@ -166,11 +166,16 @@ class FinalWritesOverHttpTest {
 
   @Test
   void theTagOfAFinalWriteIsThatOfTheEntity() throws Exception {
-    HttpResponse<String> first = claim(OPERATOR, "tagged", "take", "x", "If-None-Match", "*");
+    String path = "/v1/entities/member/tagged" + FINAL;
+    String patch = "{'command':'patch','fields':{'user':'x','team':'y'}}";
+    HttpResponse<String> first = node.send(OPERATOR, "POST", path, patch, "If-None-Match", "*");
     String tag = first.headers().firstValue("ETag").orElseThrow();
 
-    assertThat(owner(claim(OPERATOR, "tagged", "release", "x", "If-Match", tag))).isEmpty();
-    assertThat(claim(OPERATOR, "tagged", "take", "y", "If-Match", tag).statusCode()).isEqualTo(412);
+    assertThat(json(first).path("decision").asText()).isEqualTo("applied");
+    for (int status : new int[] {200, 412}) {
+      assertThat(node.send(OPERATOR, "POST", path, patch, "If-Match", tag).statusCode())
+          .isEqualTo(status);
+    }
   }
 
   @Test

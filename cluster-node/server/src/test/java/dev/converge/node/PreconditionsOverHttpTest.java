@@ -33,6 +33,7 @@ class PreconditionsOverHttpTest {
   @BeforeAll
   static void start() throws Exception {
     NODE.settings("converge.documents.note.resolver = last-writer-wins")
+        .settings("converge.entities.levels.counter.write = local")
         .start(folder.resolve("data"));
   }
 

@@ -158,7 +158,7 @@ class RecoveredWritesTest {
             2, "counter/c" + i, Collections.nCopies(40, json("{'command':'increment'}")));
       }
       List.of("claim/kept", "claim/freed")
-          .forEach(it -> run(cluster, 2, it, "'release','owner':'ada'"));
+          .forEach(it -> run(cluster, 2, it + "?write=local", "'release','owner':'ada'"));
       run(cluster, 2, "note/edited", "'edit','edits':[{'op':'set','path':'a','value':1}]");
       run(cluster, 2, "note/deleted", "'delete'");
       String part =

@@ -161,8 +161,10 @@ class RegionOverHttpTest {
     }
     String tag = header(ok(counter, ""), "ETag");
     assertThat(send(1, OPERATOR, counter, "", "If-None-Match", tag).statusCode()).isEqualTo(304);
-    assertThat(json(ok(counter, ADD, "If-Match", tag)).at("/state/value").asInt()).isEqualTo(2);
-    assertThat(send(1, OPERATOR, counter, ADD, "If-Match", tag).statusCode()).isEqualTo(412);
+    assertThat(json(ok(counter + "?write=local", ADD, "If-Match", tag)).at("/state/value").asInt())
+        .isEqualTo(2);
+    assertThat(send(1, OPERATOR, counter + "?write=local", ADD, "If-Match", tag).statusCode())
+        .isEqualTo(412);
     assertThat(json(ok(counter + "/repair", "{}")).path("checked").asInt()).isEqualTo(2);
 
     try (LogCapture log = new LogCapture()) {

@@ -176,7 +176,7 @@ final class AccountLoad {
     String path = "/v1/entities/account/tail-" + node;
     Map<String, Object> body = Map.of("command", "add", "name", "tail", "amount", 1);
     assertThat(http(node).post(path + "?timeout=5s", body).status()).isEqualTo(503);
-    assertThat(http(node).get(path).body().at("/state/balance").asInt()).isOne();
+    assertThat(http(node).get(path + "?read=local").body().at("/state/balance").asInt()).isOne();
   }
 
   /** Checks that this deposit has returned, and has no effect. */

@@ -107,7 +107,7 @@ final class ApiTour {
     assertThatThrownBy(() -> get(sold.run(bid(-1))))
         .hasCauseInstanceOf(IllegalStateException.class)
         .hasMessageContaining("a negative bid");
-    assertThatThrownBy(() -> get(sold.runIf(now -> false, bid(10), RunOptions.DEFAULT)))
+    assertThatThrownBy(() -> get(sold.runIf(now -> false, bid(10), RunOptions.LOCAL)))
         .hasCauseInstanceOf(PreconditionFailedException.class);
     assertThatThrownBy(() -> get(carts.ref(key + "erased").get()))
         .cause()
@@ -187,7 +187,7 @@ final class ApiTour {
             lot.runIf(
                 now -> lots.json(now.state()).path("price").asInt() == 1,
                 bid(2),
-                RunOptions.DEFAULT.by("ada")));
+                RunOptions.LOCAL.by("ada")));
     assertThat(get(lot.awaitFinal(raised.written().get(0), LIMIT)).orElseThrow().effect())
         .contains(bid(2));
     get(moved);

@@ -60,9 +60,14 @@ public interface EntityRef<C, E, S> {
   CompletionStage<EntityAnswer<S>> run(C command, RunOptions options);
 
   /**
-   * Works like {@link #run(Object, RunOptions)} if the entity meets a condition. The check and the
-   * command are atomic on this replica, but other replicas may still accept concurrent commands.
-   * The condition is not checked for a deduplicated request.
+   * Works like {@link #run(Object, RunOptions)} if the entity meets a condition. The command runs
+   * like that of a {@linkplain EntityType#linearizable linearizable} type, so it needs every
+   * replica, and its condition may be tested several times. That is possible for such types and for
+   * documents; any other fails with {@link CommandRefusedException}.
+   *
+   * <p>With {@link RunOptions#LOCAL}, a type that is not linearizable checks the condition on this
+   * replica alone, and other replicas may accept concurrent commands. The condition is not checked
+   * for a deduplicated request.
    *
    * @param condition must not block. Its argument has the id, state, version and parked count; the
    *     other components are empty or false
@@ -75,7 +80,10 @@ public interface EntityRef<C, E, S> {
         getClass().getName() + " does not support conditional commands");
   }
 
-  /** Returns the state of the local replica. */
+  /**
+   * Returns the state of the local replica, or for a linearizable type the result of a {@linkplain
+   * ReadLevel#linearizable linearizable read}.
+   */
   default CompletionStage<EntityAnswer<S>> get() {
     return get(ReadLevel.local(), null);
   }

@@ -38,10 +38,16 @@ public record RunOptions(
     @Nullable Long notAfter,
     @Nullable String author) {
   /**
-   * The defaults: no request id, no causal context, the local write level and the configured
-   * timeout.
+   * The defaults: no request id, no causal context, the {@linkplain WriteLevel.Default default
+   * write level} and the configured timeout.
    */
-  public static final RunOptions DEFAULT = new RunOptions(null, null, WriteLevel.local(), null);
+  public static final RunOptions DEFAULT =
+      new RunOptions(null, null, new WriteLevel.Default(), null);
+
+  /**
+   * The defaults with {@link WriteLevel#local}, for a caller that must not wait for other nodes.
+   */
+  public static final RunOptions LOCAL = DEFAULT.withLevel(WriteLevel.local());
 
   /** Creates options without a command hash. */
   public RunOptions(

@@ -6,6 +6,13 @@ package dev.converge.pekko;
  * rolled back if the level is not reached.
  */
 public sealed interface WriteLevel {
+  /**
+   * The level of a caller that names none: {@link #finality} for a claim, and otherwise the local
+   * replica. Unlike {@link Local}, it has a {@linkplain EntityRef#runIf condition} checked across
+   * all nodes.
+   */
+  record Default() implements WriteLevel {}
+
   /** The local replica only. */
   record Local() implements WriteLevel {}
 
@@ -31,7 +38,10 @@ public sealed interface WriteLevel {
   /** A majority of the current replica set. */
   record Majority() implements WriteLevel {}
 
-  /** Requires a commit on this replica only. */
+  /**
+   * Requires a commit on this replica only. The owner in a claim's response is then tentative, and
+   * several nodes can accept the same {@linkplain EntityRef#runIf condition}.
+   */
   static WriteLevel local() {
     return new Local();
   }

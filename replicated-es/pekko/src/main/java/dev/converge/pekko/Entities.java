@@ -365,7 +365,12 @@ public final class Entities {
     List<Batch.Part<?, ?>> parts = batch.parts();
     parts.forEach(part -> requireHosted(part.type()));
     checkBatch(parts.stream().map(part -> part.type().key(part.id())).toList());
-    return EntityPlacement.staged(() -> placement.run(parts, options))
+    WriteLevel level = options.level();
+    for (Batch.Part<?, ?> part : parts) {
+      level = DefaultLevels.write(part.type(), level);
+    }
+    RunOptions resolved = options.withLevel(level);
+    return EntityPlacement.staged(() -> placement.run(parts, resolved))
         .handle(
             (outcome, error) -> {
               if (error != null) {

@@ -305,6 +305,7 @@ final class RefServices<C, E, S> {
               }
             });
     // A read says why the subscription ended, in the terms of the API.
-    return change.exceptionallyCompose(error -> ref.get().thenApply(Optional::of));
+    return change.exceptionallyCompose(
+        error -> ref.get(ReadLevel.local(), null).thenApply(Optional::of));
   }
 }

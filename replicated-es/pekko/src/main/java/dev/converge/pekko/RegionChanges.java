@@ -50,7 +50,7 @@ final class RegionChanges {
     Feed<S> feed = new Feed<>(subscriber, executor);
     feed.begin();
     // The shared state can lack a write that this subscriber has just made.
-    ref.get()
+    ref.get(ReadLevel.local(), null)
         .whenComplete(
             (present, error) -> {
               if (error == null) {

@@ -88,7 +88,8 @@ final class RegionRef<C, E, S> implements Guardable<C, E, S>, OrderedRef<C> {
   }
 
   @Override
-  public CompletionStage<EntityAnswer<S>> run(C command, RunOptions options) {
+  public CompletionStage<EntityAnswer<S>> run(C command, RunOptions asked) {
+    RunOptions options = asked.withLevel(DefaultLevels.write(type, asked.level()));
     return route.write(
         here -> here.get(type, id).run(command, options),
         () -> write(services.run, new Run<>(command, options), options).thenApply(Attempt::answer));
@@ -126,12 +127,18 @@ final class RegionRef<C, E, S> implements Guardable<C, E, S>, OrderedRef<C> {
   @Override
   public CompletionStage<EntityAnswer<S>> runIf(
       Predicate<EntityAnswer<S>> condition, C command, RunOptions options) {
+    // The default level travels as the local one, which would check the condition at the host
+    // alone.
+    RunOptions sent =
+        options.level() instanceof WriteLevel.Default && !type.isLinearizable()
+            ? options.withLevel(WriteLevel.finality())
+            : options;
     long deadline = System.nanoTime() + route.calls().limit(options.limit()).toNanos();
     return route.write(
         here -> here.get(type, id).runIf(condition, command, options),
         () -> {
           CompletableFuture<EntityAnswer<S>> result = new CompletableFuture<>();
-          new Conditional(condition, command, options, deadline, result).attempt(null);
+          new Conditional(condition, command, sent, deadline, result).attempt(null);
           return result;
         });
   }
@@ -191,6 +198,11 @@ final class RegionRef<C, E, S> implements Guardable<C, E, S>, OrderedRef<C> {
     return route.write(
         here -> here.get(type, id).decide(conflict, choice, options),
         () -> write(services.decide, request, options).thenApply(Attempt::answer));
+  }
+
+  @Override
+  public CompletionStage<EntityAnswer<S>> get() {
+    return get(DefaultLevels.read(type), null);
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.event.OriginId;
 import dev.converge.pekko.Notes.Append;
 import dev.converge.pekko.entity.command.BulkRef;
+import dev.converge.pekko.entity.command.Observation;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -68,7 +68,7 @@ class BulkCreationsTest {
   }
 
   /** A precondition that holds its command back, after the entity was loaded. */
-  private static final class Gate<S> implements Predicate<EntityAnswer<S>> {
+  private static final class Gate<S> implements Observation<S> {
     final CompletableFuture<Boolean> reached = new CompletableFuture<>();
     final CompletableFuture<Boolean> open = new CompletableFuture<>();
 

@@ -82,7 +82,7 @@ class ExistenceTest {
             () ->
                 join(
                     ledger.runIf(
-                        it -> it.version().isEmpty() == expected, new Paid(1), RunOptions.DEFAULT)))
+                        it -> it.version().isEmpty() == expected, new Paid(1), RunOptions.LOCAL)))
         .hasCauseInstanceOf(PreconditionFailedException.class);
     CommandGuard<Balance> guard =
         new CommandGuard<>() {

@@ -65,6 +65,11 @@ record ChildRef<C, E, S>(
   }
 
   @Override
+  public CompletionStage<EntityAnswer<S>> get() {
+    return ref.get();
+  }
+
+  @Override
   public CompletionStage<EntityAnswer<S>> get(ReadLevel level, @Nullable Duration limit) {
     return ref.get(level, limit);
   }

@@ -237,7 +237,7 @@ class WriteGuardTest {
     Object delete = command("job", DELETE);
 
     assertDenied(
-        () -> join(ref(EVE, "job", "foreign").runIf(now -> false, delete, RunOptions.DEFAULT)));
+        () -> join(ref(EVE, "job", "foreign").runIf(now -> false, delete, RunOptions.LOCAL)));
     assertDenied(() -> job(EVE, "foreign", DELETE));
     assertDenied(() -> job(EVE, "missing", DELETE));
   }

@@ -12,6 +12,7 @@ import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.Partitions;
+import dev.converge.pekko.ReadLevel;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -117,7 +118,7 @@ final class EntityCatalog implements Catalog {
     String id = key.entity().id();
     return entitiesOf(id)
         .get(type.type(), id)
-        .get()
+        .get(ReadLevel.local(), null)
         .thenApplyAsync(answer -> inState(type, answer.state(), includesDeleted), executor)
         .thenCompose(
             sizes -> {

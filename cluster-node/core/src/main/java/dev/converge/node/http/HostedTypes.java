@@ -5,15 +5,16 @@ import dev.converge.node.entity.DocumentType;
 import dev.converge.node.entity.GuardedType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.store.StoreType;
+import dev.converge.pekko.DefaultLevels;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The entity types that are served over HTTP, by name. */
 public final class HostedTypes {
@@ -28,7 +29,7 @@ public final class HostedTypes {
   /**
    * Creates the types with their consistency levels.
    *
-   * @param levels the default levels by type; local for a type that is not listed
+   * @param levels the default levels by type, for those that are configured
    * @throws IllegalArgumentException if {@code levels} names an unknown type
    */
   public HostedTypes(Collection<HostedType<?, ?, ?>> types, Map<String, Levels> levels) {
@@ -54,14 +55,35 @@ public final class HostedTypes {
 
   /** Returns the default consistency levels of a type. */
   public Levels levels(HostedType<?, ?, ?> type) {
-    return levels.getOrDefault(type.type().name(), Levels.LOCAL);
+    return levels.getOrDefault(type.type().name(), Levels.DEFAULT);
   }
 
-  /** Returns the names of the linearizable types. */
-  public Set<String> linearizable() {
-    return types.keySet().stream()
-        .filter(name -> Objects.requireNonNull(types.get(name)).type().isLinearizable())
-        .collect(Collectors.toSet());
+  /**
+   * Returns whether a read of one entity waits for all members.
+   *
+   * @param asked the request's level, which need not be valid; null if it has none
+   */
+  public boolean readAwaitsAll(String name, @Nullable String asked) {
+    HostedType<?, ?, ?> type = types.get(name);
+    if (type == null) {
+      return false;
+    }
+    String level = asked == null ? levels(type).read() : asked;
+    return level.equals("linearizable") || (type.type().isLinearizable() && !level.equals("local"));
+  }
+
+  /** Works like {@link #readAwaitsAll} for a write. */
+  public boolean writeAwaitsAll(String name, @Nullable String asked, boolean isConditional) {
+    HostedType<?, ?, ?> type = types.get(name);
+    if (type == null) {
+      return "final".equals(asked);
+    }
+    String level = asked == null ? levels(type).write() : asked;
+    boolean isExclusive =
+        isConditional || type.type().states() instanceof DefaultLevels.FinalCommands;
+    return level.equals("final")
+        || type.type().isLinearizable()
+        || (isExclusive && !level.equals("local"));
   }
 
   public boolean isDocument(HostedType<?, ?, ?> type) {

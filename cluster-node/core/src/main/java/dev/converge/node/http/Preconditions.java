@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.http.ApiSpec.Operation;
 import dev.converge.node.http.message.Body;
 import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
@@ -72,6 +73,11 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
       next.region(next.end(), value.length());
     } while (next.regionStart() < value.length());
     return tags;
+  }
+
+  /** Returns whether a request has one of the headers, which need not be valid. */
+  public static boolean areIn(HttpRequest request) {
+    return request.getHeader(IF_MATCH).isPresent() || request.getHeader(IF_NONE_MATCH).isPresent();
   }
 
   public boolean isEmpty() {

@@ -228,7 +228,7 @@ public final class Cascades implements AutoCloseable {
                     present ->
                         present.parked() == 0 && parent.equals(linkOf(child, present).parent()),
                     new Document.Command.Delete(),
-                    RunOptions.DEFAULT)
+                    RunOptions.LOCAL)
                 .toCompletableFuture()
                 .join();
         // Without an effect, another pass at once would only repeat this one.

@@ -194,14 +194,14 @@ final class CycleRepair {
         .runIf(
             now -> now.parked() == 0 && now.version().equals(read.version()),
             new Document.Command.Patch(values(move.before(), names)),
-            RunOptions.DEFAULT.withRequest(new OriginId("undo-move-" + request)))
+            RunOptions.LOCAL.withRequest(new OriginId("undo-move-" + request)))
         .toCompletableFuture()
         .join();
     LOG.info("undid a move of {}, because concurrent moves had formed a cycle", Keys.shown(key));
     ref(key)
         .run(
             new Document.Command.Propose(values(present, names)),
-            RunOptions.DEFAULT
+            RunOptions.LOCAL
                 .withRequest(new OriginId("undone-move-" + request))
                 .withSeen(read.token()))
         .toCompletableFuture()

@@ -162,7 +162,7 @@ record Firing<C, E, S>(EntityType<C, E, S> type, EntityTimer<C, S> timer, IndexD
     return partition
         .entities()
         .get(type, id)
-        .get()
+        .get(ReadLevel.local(), null)
         .thenApply(read -> stillDue(read.state(), attempted, now));
   }
 

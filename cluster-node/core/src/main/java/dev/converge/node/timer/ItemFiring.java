@@ -100,7 +100,7 @@ record ItemFiring<C, E, S>(
 
   /** Asks without an effect: the entity tests a condition only for a request that it lacks. */
   private CompletionStage<Boolean> hasFired(TimerItem<Instant> item, long round) {
-    RunOptions options = RunOptions.DEFAULT.withRequest(item.request(round));
+    RunOptions options = RunOptions.LOCAL.withRequest(item.request(round));
     return ref.runIf(present -> false, timer.commandOf(item), options)
         .thenApply(known -> true)
         .exceptionallyCompose(
@@ -121,7 +121,7 @@ record ItemFiring<C, E, S>(
               && condition.test(present);
         };
     long deadline = TimerRules.deadline(item.due(), finalMillis, entity.rememberRequestsMillis());
-    RunOptions options = RunOptions.DEFAULT.withRequest(item.request(round)).notAfter(deadline);
+    RunOptions options = RunOptions.LOCAL.withRequest(item.request(round)).notAfter(deadline);
     return ref.runIf(isStillDue, timer.commandOf(item), options)
         .thenApply(answer -> Result.of(outcome(answer, isNew.get()), item, null));
   }

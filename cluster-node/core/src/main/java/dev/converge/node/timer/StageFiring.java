@@ -117,9 +117,7 @@ record StageFiring<C, E, S>(
 
   private CompletionStage<Result> fire(EntityRef<C, E, S> ref, EntityAnswer<S> read, Instant due) {
     return ref.runIf(
-            present -> present.version().equals(read.version()),
-            stage.command(),
-            RunOptions.DEFAULT)
+            present -> present.version().equals(read.version()), stage.command(), RunOptions.LOCAL)
         .thenCompose(
             done -> result(done.written().isEmpty() ? Outcome.REJECTED : Outcome.FIRED, due));
   }
@@ -140,7 +138,7 @@ record StageFiring<C, E, S>(
     return partition
         .entities()
         .get(type, id)
-        .get()
+        .get(ReadLevel.local(), null)
         .thenApply(
             read ->
                 due(read)

@@ -67,13 +67,17 @@ public record EntitiesConfig(
   /**
    * The default consistency levels of one entity type.
    *
-   * @param write {@code local}, {@code majority}, or a positive number of replicas
-   * @param read {@code local}, {@code majority}, or {@code session}, which acts as {@code local}
-   *     for a request without a session token
+   * @param write {@code local}, {@code majority}, {@code final}, a positive number of replicas, or
+   *     {@link #OF_TYPE}
+   * @param read {@code local}, {@code majority}, {@code linearizable}, {@link #OF_TYPE}, or {@code
+   *     session}, which acts as {@code local} for a request without a session token
    */
   public record Levels(String write, String read) {
-    /** The default: local writes and local reads. */
-    public static final Levels LOCAL = new Levels("local", "local");
+    /** The level that the type needs: final for a claim, linearizable for such a type, or local. */
+    public static final String OF_TYPE = "";
+
+    /** The levels of a type that is not configured. */
+    public static final Levels DEFAULT = new Levels(OF_TYPE, OF_TYPE);
   }
 
   /** The defaults of {@code reference-converge.conf}. */

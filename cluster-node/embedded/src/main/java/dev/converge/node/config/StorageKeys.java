@@ -93,18 +93,18 @@ final class StorageKeys {
           level.has("write")
               ? level.text(
                   "write",
-                  text -> text.matches("local|majority|[1-9]\\d{0,4}"),
-                  "must be local, majority, or a positive number of replicas",
+                  text -> text.matches("local|majority|final|[1-9]\\d{0,4}"),
+                  "must be local, majority, final, or a positive number of replicas",
                   "local")
-              : "local";
+              : EntitiesConfig.Levels.OF_TYPE;
       String read =
           level.has("read")
               ? level.text(
                   "read",
-                  text -> text.matches("local|session|majority"),
-                  "must be local, session or majority",
+                  text -> text.matches("local|session|majority|linearizable"),
+                  "must be local, session, majority or linearizable",
                   "local")
-              : "local";
+              : EntitiesConfig.Levels.OF_TYPE;
       level.finish();
       levels.put(type, new EntitiesConfig.Levels(write, read));
     }

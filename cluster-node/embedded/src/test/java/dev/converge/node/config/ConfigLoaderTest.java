@@ -272,14 +272,14 @@ class ConfigLoaderTest {
                 .levels())
         .containsOnly(
             Map.entry("cart", new EntitiesConfig.Levels("majority", "session")),
-            Map.entry("note", new EntitiesConfig.Levels("2", "local")));
+            Map.entry("note", new EntitiesConfig.Levels("2", EntitiesConfig.Levels.OF_TYPE)));
     assertThat(
             rejected(
                 "converge { node.name = a, entities.levels"
                     + " { cart { write = all, read = 1 }, note { reads = local }, x = 1 } }"))
         .contains(
-            "converge.entities.levels.cart.write must be local, majority, or a positive number of replicas, not \"all\"",
-            "converge.entities.levels.cart.read must be local, session or majority, not 1",
+            "converge.entities.levels.cart.write must be local, majority, final, or a positive number of replicas, not \"all\"",
+            "converge.entities.levels.cart.read must be local, session, majority or linearizable, not 1",
             "did you mean converge.entities.levels.note.read?",
             "converge.entities.levels.x must be an object, not 1");
   }

@@ -7,6 +7,7 @@ import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.FinalFeed;
+import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.feed.FeedGoneException;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +57,7 @@ final class EntityEvents implements Pager<EventEnvelope> {
     this.isLive = isLive;
     this.skipsCompacted = skipsCompacted;
     if (!isLive) {
-      more = entity.get().thenAccept(now -> end = now.time());
+      more = entity.get(ReadLevel.local(), null).thenAccept(now -> end = now.time());
     }
   }
 

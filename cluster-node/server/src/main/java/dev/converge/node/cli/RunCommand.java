@@ -31,8 +31,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Run a command on an entity and print its new state.",
       "Example: converge run cart c1 add item=tea quantity:=2",
-      "A precondition is checked only by the node that runs the command, so such a command is sent"
-          + " only to the first node. If the outcome is unknown, the error gives the idempotency"
+      "A precondition is checked across all nodes for documents and linearizable types; others need"
+          + " --write local. Such a command is sent only to the first node. If the outcome is unknown, the error gives the idempotency"
           + " key with which the command can be repeated safely."
     },
     mixinStandardHelpOptions = true)

@@ -133,17 +133,21 @@ class DataCommandsTest {
 
   @Test
   void aCommandRunsOnlyIfItsPreconditionHolds() {
-    line("run counter cas increment --if-exists").error(1);
-    line("run counter cas increment --if-new").lines();
-    line("run counter cas increment --if-new").error(1);
+    line("run counter cas increment --write local --if-exists").error(1);
+    line("run counter cas increment --write local --if-new").lines();
+    line("run counter cas increment --write local --if-new").error(1);
     String first = line("get counter cas --json").values("/etag").get(0);
 
     String second =
-        line("run counter cas increment --json --if-match " + first).values("/etag").get(0);
-    line("run counter cas increment --if-match " + first).error(1);
-    line("run counter cas increment --if-match " + second).lines();
+        line("run counter cas increment --write local --json --if-match " + first)
+            .values("/etag")
+            .get(0);
+    line("run counter cas increment --write local --if-match " + first).error(1);
+    line("run counter cas increment --write local --if-match " + second).lines();
 
-    assertThat(line("run counter cas increment --if-exists --json").values("/state/value"))
+    assertThat(
+            line("run counter cas increment --write local --if-exists --json")
+                .values("/state/value"))
         .containsExactly("4");
   }
 

@@ -47,7 +47,8 @@ class DiscardedAttemptsTest {
     cluster.partition(3);
     for (String id : ATTEMPTED) {
       create(3, id + "?timeout=1s").expect(503);
-      await("the attempt").until(() -> !get(3, "/" + id).body().path("version").isEmpty());
+      await("the attempt")
+          .until(() -> !get(3, "/" + id + "?read=local").body().path("version").isEmpty());
     }
     send(3, "POST", "/person/erase?write=final&timeout=1s", ERASE).expect(503);
     commandAfterErasure = send(3, "POST", "/person?timeout=1s", CREATE);

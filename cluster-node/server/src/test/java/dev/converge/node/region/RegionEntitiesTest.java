@@ -112,7 +112,7 @@ class RegionEntitiesTest {
   }
 
   private static RunOptions named(String request) {
-    return RunOptions.DEFAULT.withRequest(new OriginId(request));
+    return RunOptions.LOCAL.withRequest(new OriginId(request));
   }
 
   @Test
@@ -316,7 +316,7 @@ class RegionEntitiesTest {
   @Test
   void aConditionAndItsCommandAreAtomicAndADuplicateSkipsTheCondition() {
     EntityRef<Command, Add, State> ref = remote("bounded");
-    RunOptions patient = RunOptions.DEFAULT.withLimit(LIMIT);
+    RunOptions patient = RunOptions.LOCAL.withLimit(LIMIT);
     List<CompletableFuture<Boolean>> attempts =
         IntStream.range(0, 12)
             .mapToObj(i -> ref.runIf(now -> now.state().sum() < 5, add(1), patient))

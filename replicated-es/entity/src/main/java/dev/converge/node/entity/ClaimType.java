@@ -13,6 +13,7 @@ import dev.converge.node.json.Schemas;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.CommandUser;
+import dev.converge.pekko.DefaultLevels;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code claim}: an id that at most one owner holds, such as an e-mail address or a seat. Every
- * command stores an event, and the order of the events decides. A caller has won if the response to
- * a final write names it as the owner.
+ * command stores an event, and the order of the events decides. Commands are final writes, unless
+ * they ask for the local level. A caller has won if the response names it as the owner.
  */
 public final class ClaimType
     implements HostedType<ClaimType.Request, ClaimType.Request, ClaimType.State> {
@@ -83,7 +84,7 @@ public final class ClaimType
       if (request.takes()) {
         throw new CommandRefusedException(
             "a claim cannot be taken in a batch, because the other commands would take effect"
-                + " even if it loses; take it first with write=final, and then run the batch");
+                + " even if it loses; take it first, and then run the batch");
       }
     }
 
@@ -176,7 +177,8 @@ public final class ClaimType
   }
 
   /** {@code {"owner":"ada","value":"b1"}}, without the fields that are null. */
-  private static final class States extends JsonStates<State> {
+  private static final class States extends JsonStates<State>
+      implements DefaultLevels.FinalCommands {
     States() {
       super("claim");
     }

@@ -12,6 +12,7 @@ import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
+import dev.converge.pekko.DefaultLevels;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EventCodec;
 import java.util.List;
@@ -88,7 +89,8 @@ public final class DocumentType
   }
 
   /** {@code {"status":S,"deletions":[DOT,...],"fields":{NAME:[DOT,VALUE],...}}}. */
-  static final class States extends JsonStates<Document.State> {
+  static final class States extends JsonStates<Document.State>
+      implements DefaultLevels.AllConflicting {
     States(String type) {
       super(type);
     }

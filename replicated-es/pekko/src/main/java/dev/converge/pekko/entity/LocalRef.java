@@ -10,6 +10,8 @@ import dev.converge.engine.fold.HistoryPage;
 import dev.converge.escrow.Escrow;
 import dev.converge.escrow.EscrowCommand;
 import dev.converge.pekko.Choice;
+import dev.converge.pekko.CommandRefusedException;
+import dev.converge.pekko.DefaultLevels;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityRef;
@@ -30,6 +32,7 @@ import dev.converge.pekko.entity.command.CommandRequest;
 import dev.converge.pekko.entity.command.Guardable;
 import dev.converge.pekko.entity.command.IssuedKey;
 import dev.converge.pekko.entity.command.LiveEntity;
+import dev.converge.pekko.entity.command.Observation;
 import dev.converge.pekko.entity.command.OrderedRef;
 import dev.converge.pekko.entity.command.WriteProgress;
 import dev.converge.pekko.entity.storage.HistoryFold.Position;
@@ -198,7 +201,22 @@ public final class LocalRef<C, E, S>
   @Override
   public CompletionStage<EntityAnswer<S>> runIf(
       Predicate<EntityAnswer<S>> condition, C command, RunOptions options) {
-    return run(command, present -> condition.test(typed(present)), options);
+    Predicate<EntityAnswer<?>> test = present -> condition.test(typed(present));
+    WriteLevel level = options.level();
+    if (type.isLinearizable()
+        || level instanceof WriteLevel.Local
+        || condition instanceof Observation) {
+      return run(command, test, options);
+    }
+    String refusal = DefaultLevels.conditionRefusal(type, level, batch != null);
+    if (refusal != null) {
+      return CompletableFuture.failedFuture(new CommandRefusedException(refusal));
+    }
+    // The response is final without a further wait.
+    return run(
+        command,
+        new CommandRequest.Ordered(test),
+        level.isFinal() ? options.withLevel(WriteLevel.local()) : options);
   }
 
   @Override
@@ -219,7 +237,13 @@ public final class LocalRef<C, E, S>
         WriteProgress progress);
   }
 
-  private CompletionStage<EntityAnswer<S>> write(RunOptions options, Message message) {
+  private static boolean isLocal(WriteLevel level) {
+    return level instanceof WriteLevel.Local || level instanceof WriteLevel.Default;
+  }
+
+  private CompletionStage<EntityAnswer<S>> write(RunOptions asked, Message message) {
+    WriteLevel level = DefaultLevels.write(type, asked.level());
+    RunOptions options = level.equals(asked.level()) ? asked : asked.withLevel(level);
     Deadline deadline = new Deadline(sale == null ? options.limit() : sale.limit(options.limit()));
     IssuedKey issued = IssuedKey.in(options);
     if (issued == null) {
@@ -298,7 +322,7 @@ public final class LocalRef<C, E, S>
                                 deadline,
                                 message)))
             .thenApply(this::requireStillWritable);
-    return options.level() instanceof WriteLevel.Local
+    return isLocal(options.level())
         ? written
         : written.thenCompose(response -> awaitReplication(response, options.level(), deadline));
   }
@@ -368,7 +392,7 @@ public final class LocalRef<C, E, S>
     Deadline deadline = new Deadline(options.limit());
     CompletionStage<Erasure> erased =
         known().isPresent() ? CompletableFuture.completedFuture(known().get()) : erase(reason);
-    return options.level() instanceof WriteLevel.Local
+    return isLocal(options.level())
         ? erased
         : erased.thenCompose(erasure -> awaitReplication(erasure, options.level(), deadline));
   }
@@ -432,7 +456,7 @@ public final class LocalRef<C, E, S>
 
   private CompletionStage<EntityAnswer<S>> awaitReplication(
       EntityAnswer<S> response, WriteLevel level, Deadline deadline) {
-    if (level instanceof WriteLevel.Local) {
+    if (isLocal(level)) {
       return CompletableFuture.completedFuture(response);
     }
     if (level.isFinal()) {
@@ -482,6 +506,11 @@ public final class LocalRef<C, E, S>
 
   private CompletionStage<Void> here(VersionVector rows, String what, Deadline deadline) {
     return SessionWait.here(runtime, rows, what, deadline.left(), deadline.limit);
+  }
+
+  @Override
+  public CompletionStage<EntityAnswer<S>> get() {
+    return get(DefaultLevels.read(type), null);
   }
 
   @Override
@@ -700,7 +729,8 @@ public final class LocalRef<C, E, S>
     } else {
       runtime.give(key, work);
     }
-    if (type.isLinearizable() && work instanceof EntityMsg.Write) {
+    if (work instanceof EntityMsg.Write write
+        && (type.isLinearizable() || write.request().isOrdered())) {
       return (CompletionStage<B>) awaitTurn(response, deadline);
     }
     runtime.backlog().add(1);

@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.HistoryPage;
 import dev.converge.pekko.Choice;
+import dev.converge.pekko.DefaultLevels;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
@@ -100,6 +101,11 @@ public final class RoutedRef<C, E, S>
   public CompletionStage<EntityAnswer<S>> runIf(
       Predicate<EntityAnswer<S>> condition, C command, RunOptions options) {
     return call(ref -> ref.runIf(condition, command, options));
+  }
+
+  @Override
+  public CompletionStage<EntityAnswer<S>> get() {
+    return get(DefaultLevels.read(type), null);
   }
 
   @Override

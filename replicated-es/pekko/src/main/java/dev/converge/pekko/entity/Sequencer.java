@@ -82,13 +82,13 @@ final class Sequencer {
     return type != null && type.isLinearizable();
   }
 
-  /** Takes over work that is a new command for a linearizable entity; returns whether it did. */
+  /** Takes over work that is a new command that must be linearizable; returns whether it did. */
   boolean intercepts(String key, EntityMsg.Work work) {
     if (!(work instanceof EntityMsg.Run || work instanceof EntityMsg.Decide)) {
       return false;
     }
     EntityMsg.Write write = (EntityMsg.Write) work;
-    if (write.request().attempt() != null || !handles(key)) {
+    if (write.request().attempt() != null || !(handles(key) || write.request().isOrdered())) {
       return false;
     }
     submit(key, new QueuedCommand(write.response(), write.response(), it -> give(key, write, it)));

@@ -288,7 +288,7 @@ public record Wire<T>(BiConsumer<BinaryWriter, T> writer, Function<BinaryReader,
     if (level instanceof WriteLevel.Replicas some) {
       return some.count();
     }
-    return level instanceof WriteLevel.Local ? 0 : -1;
+    return level instanceof WriteLevel.Majority ? -1 : 0;
   }
 
   private static WriteLevel writeLevel(int replicas) {

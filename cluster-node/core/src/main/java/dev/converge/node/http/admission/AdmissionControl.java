@@ -2,6 +2,8 @@ package dev.converge.node.http.admission;
 
 import com.typesafe.config.Config;
 import dev.converge.node.http.CallerLimits;
+import dev.converge.node.http.HostedTypes;
+import dev.converge.node.http.Preconditions;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.http.message.RequestContent;
@@ -11,8 +13,8 @@ import dev.converge.node.metrics.HttpMetrics;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.threads.Backlog;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -54,7 +56,7 @@ public final class AdmissionControl {
   /** The admitted requests for data, including forwarded ones. */
   final CallerCounts inFlight = new CallerCounts();
 
-  private volatile Set<String> linearizableTypes = Set.of();
+  private volatile HostedTypes types = new HostedTypes(List.of());
 
   private final CallerQuota bodies;
   private final QueueLimit queue;
@@ -149,17 +151,20 @@ public final class AdmissionControl {
     }
   }
 
-  /** Names the entity types whose commands are final writes at any level. */
-  public void setLinearizableTypes(Set<String> names) {
-    linearizableTypes = Set.copyOf(names);
+  /** Sets the entity types, whose default levels decide which requests wait for all members. */
+  public void setTypes(HostedTypes hosted) {
+    types = hosted;
   }
 
   /** Returns whether a request for entities waits for all members. */
-  boolean awaitsAll(HttpRequest request, Map<String, String> path, Map<String, String> query) {
-    return request.method().equals("GET")
-        ? "linearizable".equals(query.getOrDefault("read", query.get("consistency")))
-        : "final".equals(query.get("write"))
-            || linearizableTypes.contains(path.getOrDefault("type", ""));
+  boolean awaitsAll(
+      HttpRequest request, String route, Map<String, String> path, Map<String, String> query) {
+    String type = path.getOrDefault("type", "");
+    if (request.method().equals("GET")) {
+      return route.endsWith("{id}")
+          && types.readAwaitsAll(type, query.getOrDefault("read", query.get("consistency")));
+    }
+    return types.writeAwaitsAll(type, query.get("write"), Preconditions.areIn(request));
   }
 
   /**

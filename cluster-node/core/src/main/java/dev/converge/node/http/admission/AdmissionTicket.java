@@ -110,7 +110,11 @@ public final class AdmissionTicket {
   public void admit(HttpRequest request, Map<String, String> path, Map<String, String> query) {
     Caller known = caller();
     Kind asked =
-        Kind.of(request, known.route().workload(), query, limits.awaitsAll(request, path, query));
+        Kind.of(
+            request,
+            known.route().workload(),
+            query,
+            limits.awaitsAll(request, known.route().pattern(), path, query));
     if (asked.isForData()) {
       limits.checkBacklog(request, known.name(), asked == Kind.FINAL_WRITE);
       if (asked == Kind.FINAL_WRITE) {

@@ -100,6 +100,9 @@ final class BatchRoute {
       fields.end();
       this.command = EntityWrites.command(type, "'body' of " + where, body);
       this.execution = writes.execution(call, type);
+      if (!conditions.isEmpty()) {
+        EntityWrites.requireCheckable(type, execution.options().level(), true);
+      }
     }
 
     String key() {

@@ -5,7 +5,7 @@ import dev.converge.node.entity.Document;
 import dev.converge.node.http.Call;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityAnswer;
-import java.util.function.Predicate;
+import dev.converge.pekko.entity.command.Observation;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * What one command of a batch did, for callers that prefer {@code outcomes} to states. It is the
  * command's condition, which always holds, because that sees the entity just before the command.
  */
-final class CommandOutcome<S> implements Predicate<EntityAnswer<S>> {
+final class CommandOutcome<S> implements Observation<S> {
   private static final Pattern PREFERENCE = Pattern.compile("(?i)(?:^|,)\\s*outcomes\\s*(?:,|$)");
 
   /** Stays null for a duplicate request, whose condition is not checked. */

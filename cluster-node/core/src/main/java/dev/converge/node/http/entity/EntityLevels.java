@@ -35,9 +35,14 @@ final class EntityLevels {
 
   /** Returns a command's options and author, without the author's context. */
   static RunOptions write(Call call, Levels defaults) {
+    boolean isOfType =
+        !call.query().containsKey("write") && defaults.write().equals(Levels.OF_TYPE);
     RunOptions options =
         RunOptions.DEFAULT
-            .withLevel(writeLevel(call.query("write", defaults.write())))
+            .withLevel(
+                isOfType
+                    ? new WriteLevel.Default()
+                    : writeLevel(call.query("write", defaults.write())))
             .by(Author.of(call.who()));
     Optional<Duration> limit = call.duration("timeout");
     return limit.isPresent() ? options.withLimit(limit.get()) : options;
@@ -101,6 +106,9 @@ final class EntityLevels {
   static ReadLevel read(Call call, Levels defaults) {
     Optional<String> wanted = ReadParameter.of(call);
     String level = wanted.orElseGet(defaults::read);
+    if (wanted.isEmpty() && level.equals(Levels.OF_TYPE)) {
+      return ReadLevel.local();
+    }
     if (wanted.isEmpty() && level.equals("session")) {
       return session(call).map(ReadLevel::session).orElseGet(ReadLevel::local);
     }

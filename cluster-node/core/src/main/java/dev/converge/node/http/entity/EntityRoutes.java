@@ -11,6 +11,7 @@ import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Preconditions;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.ReadParameter;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.auth.ScopeCheck;
@@ -25,6 +26,7 @@ import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.SessionToken;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -148,12 +150,26 @@ public final class EntityRoutes {
     }
     CompletionStage<HttpResponse> response =
         rules
-            .state(call, type.type(), ref.id(), ref.get(level, EntityLevels.limit(call)))
+            .state(call, type.type(), ref.id(), read(call, type, ref, level))
             .thenApply(
                 answer ->
                     Responses.seen(call, shown(type, answer), answer.token(), entities::shorten));
     // Neither a closed partition nor a custom type of that name may stop a session.
     return isMerge ? response.exceptionallyCompose(error -> merged(call)) : response;
+  }
+
+  /** Any level but {@code local} would show a linearizable type's attempts that may still lose. */
+  private <S> CompletionStage<EntityAnswer<S>> read(
+      Call call, HostedType<?, ?, S> type, EntityRef<?, ?, S> ref, ReadLevel level) {
+    Duration limit = EntityLevels.limit(call);
+    if (level.isLinearizable()
+        || !types.readAwaitsAll(type.type().name(), ReadParameter.of(call).orElse(null))) {
+      return ref.get(level, limit);
+    }
+    // Only the session's own read can tell that one of its writes was lost.
+    return level instanceof ReadLevel.Session
+        ? ref.get(level, limit).thenCompose(seen -> ref.get(ReadLevel.linearizable(), limit))
+        : ref.get(ReadLevel.linearizable(), limit);
   }
 
   private <S> HttpResponse shown(HostedType<?, ?, S> type, EntityAnswer<S> answer) {
@@ -288,7 +304,9 @@ public final class EntityRoutes {
     String id = call.key("id");
     if (hosted.isErased(type.type(), id)) {
       // The read fails with the time, node and reason of the erasure.
-      return ref(type, id).get().thenApply(none -> Responses.json(Json.object()));
+      return ref(type, id)
+          .get(ReadLevel.local(), null)
+          .thenApply(none -> Responses.json(Json.object()));
     }
     return export.of(type.type().name(), id, type.type().key(id));
   }

@@ -26,6 +26,7 @@ import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
+import dev.converge.pekko.DefaultLevels;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.ReadLevel;
@@ -105,8 +106,9 @@ final class EntityWrites {
 
   Execution execution(Call call, HostedType<?, ?, ?> type) {
     checkQuery(call);
+    RunOptions asked = EntityLevels.write(call, types.levels(type));
     return new Execution(
-        EntityLevels.write(call, types.levels(type)),
+        asked.withLevel(DefaultLevels.write(type.type(), asked.level())),
         EntityLevels.session(call),
         EntityLevels.seesOnlySession(call));
   }
@@ -133,6 +135,8 @@ final class EntityWrites {
           options,
           (ref, with) -> execution.run(ref, given -> ref.run(command, given), with));
     }
+    WriteLevel level = options.level();
+    requireCheckable(type, level, false);
     Predicate<EntityAnswer<S>> holds =
         now -> {
           ObjectNode entity = json.answer(type, now);
@@ -146,8 +150,21 @@ final class EntityWrites {
             type,
             id,
             options,
-            (ref, with) -> execution.run(ref, given -> ref.runIf(holds, command, given), with))
+            // The guard runs a final write at the local level, which must not apply to a condition.
+            (ref, with) ->
+                execution.run(
+                    ref,
+                    given -> ref.runIf(holds, command, given),
+                    type.type().isLinearizable() ? with : with.withLevel(level)))
         .thenApply(it -> it.getHeader("ETag").isPresent() ? it : Preconditions.tagged(it));
+  }
+
+  /** Refuses a condition that other nodes could break, unless its caller accepts that. */
+  static void requireCheckable(HostedType<?, ?, ?> type, WriteLevel level, boolean isInBatch) {
+    String refusal = DefaultLevels.conditionRefusal(type.type(), level, isInBatch);
+    if (refusal != null) {
+      throw Problem.badRequest(refusal + " (write=local)");
+    }
   }
 
   static <C> C command(HostedType<C, ?, ?> type, String where, JsonNode node) {
@@ -169,7 +186,11 @@ final class EntityWrites {
         (result, error) -> {
           EntityAnswer<S> answer = error == null ? result.answer() : late(error);
           if (answer == null || (error != null && !UnderReplicatedWrite.isAccepted(call))) {
-            throw problem(type, error);
+            throw problem(
+                Preconditions.of(call).isEmpty()
+                    ? type.type().isLinearizable()
+                    : DefaultLevels.ordersCondition(type.type(), options.level()),
+                error);
           }
           try {
             HttpResponse response =
@@ -183,16 +204,14 @@ final class EntityWrites {
         });
   }
 
-  /** A linearizable entity rejects a command only once it knows the fate of earlier attempts. */
-  private static Problem problem(HostedType<?, ?, ?> type, Throwable error) {
+  /** A linearizable command is rejected only once the fate of its earlier attempts is known. */
+  private static Problem problem(boolean isLinearizable, Throwable error) {
     Problem problem = Problem.ofCommand(error);
     boolean isVerdict =
         problem.is(ProblemType.REFUSED)
             || problem.is(ProblemType.PRECONDITION_FAILED)
             || problem.is(ProblemType.INVALID);
-    return isVerdict && type.type().isLinearizable()
-        ? problem.with("final", BooleanNode.TRUE)
-        : problem;
+    return isVerdict && isLinearizable ? problem.with("final", BooleanNode.TRUE) : problem;
   }
 
   /** Returns the problem for a command that has succeeded, but whose response has failed. */
@@ -280,8 +299,10 @@ final class EntityWrites {
   private <C, E, S> CompletionStage<List<Done>> runAll(
       Call call, HostedType<C, E, S> type, Execution execution, List<JsonNode> commands) {
     boolean isPart = call.partition().isPresent();
+    WriteLevel level = execution.options().level();
     boolean isLocal =
-        execution.options().level() instanceof WriteLevel.Local && execution.session().isEmpty();
+        (level instanceof WriteLevel.Local || level instanceof WriteLevel.Default)
+            && execution.session().isEmpty();
     // Others wait for rows or replicas before they reach the entity, and could be reordered.
     boolean isPipelined = isLocal && !RuleCheck.applies(call) && pipelines.tryAcquire();
     Map<String, Pipeline> byId = new HashMap<>();
@@ -369,7 +390,8 @@ final class EntityWrites {
         (result, error) -> {
           EntityAnswer<S> answer = error == null ? result.answer() : late(error);
           if (answer == null || (error != null && !UnderReplicatedWrite.isAccepted(call))) {
-            ObjectNode problem = WriteOutcomes.stated(problem(type, error), key).json();
+            ObjectNode problem =
+                WriteOutcomes.stated(problem(type.type().isLinearizable(), error), key).json();
             return new Done(() -> problem, answer == null ? null : answer.token(), answer != null);
           }
           Supplier<ObjectNode> shown = shown(call, type, answer, budget, outcome);

@@ -104,7 +104,7 @@ public final class HttpApi {
             metrics,
             system.executionContext(),
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-    admission.setLinearizableTypes(hosted.linearizable());
+    admission.setTypes(hosted);
     AccessRules rules = userGroups.rules();
     RuleCheck check =
         new RuleCheck(

@@ -87,13 +87,12 @@ public final class CommandDecider<C, E, S> {
               + " with newer code than it now runs; upgrade this node",
           null);
     }
-    if (live.kind().type().isLinearizable()) {
-      if (request.attempt() == null) {
-        throw new CommandRefusedException(
-            "entity type '%s' is linearizable, so its commands cannot be part of a batch; send each on its own"
-                .formatted(live.kind().type().name()));
-      }
+    if (request.attempt() != null) {
       EntityResponses.requireReadable(live);
+    } else if (live.kind().type().isLinearizable()) {
+      throw new CommandRefusedException(
+          "entity type '%s' is linearizable, so its commands cannot be part of a batch; send each on its own"
+              .formatted(live.kind().type().name()));
     }
   }
 

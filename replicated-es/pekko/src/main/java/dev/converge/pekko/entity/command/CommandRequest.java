@@ -47,6 +47,19 @@ public record CommandRequest(
     this(name, seen, commandHash, List.of(), null, null, null, null, VersionVector.empty());
   }
 
+  /** A condition that makes its command run as a linearizable one, whatever its type. */
+  public record Ordered(Predicate<EntityAnswer<?>> condition)
+      implements Predicate<EntityAnswer<?>> {
+    @Override
+    public boolean test(EntityAnswer<?> entity) {
+      return condition.test(entity);
+    }
+  }
+
+  public boolean isOrdered() {
+    return condition instanceof Ordered;
+  }
+
   public CommandRequest onlyIf(Predicate<EntityAnswer<?>> test) {
     return new CommandRequest(
         name, seen, commandHash, own, notAfter, author, span, test, floor, guard, attempt);

@@ -87,11 +87,33 @@ final class HookCalls {
           new EntityUnavailableException("this node does not host the entity's type", null));
     }
     // A stored execution may still lose, or win although it seems to have lost.
-    return type.isLinearizable() && !group.awaitsFinality() && !entry.isErasure()
-        ? runtime
-            .awaitFinal(entry.time(), timeout)
-            .thenCompose(reached -> call(type, entry, sinceNanos))
-        : call(type, entry, sinceNanos);
+    if (group.awaitsFinality() || entry.isErasure()) {
+      return call(type, entry, sinceNanos);
+    }
+    Supplier<CompletionStage<Boolean>> onceFinal =
+        () ->
+            runtime
+                .awaitFinal(entry.time(), timeout)
+                .thenCompose(reached -> call(type, entry, sinceNanos))
+                .thenApply(done -> true);
+    // Of another type's events, only those of conditional commands are such executions.
+    return type.isLinearizable()
+        ? onceFinal.get()
+        : call(type, entry, sinceNanos)
+            .thenApply(done -> true)
+            .exceptionallyCompose(
+                error ->
+                    Failures.cause(error) instanceof NotFinalException
+                        ? onceFinal.get()
+                        : failedFuture(error));
+  }
+
+  private static final class NotFinalException extends EntityUnavailableException {
+    private static final long serialVersionUID = 1;
+
+    NotFinalException() {
+      super("the event is blocked by events that this node cannot read", null);
+    }
   }
 
   private CompletionStage<?> call(
@@ -204,9 +226,7 @@ final class HookCalls {
     if (folded == null
         || (!folded.isFinal()
             && (group.awaitsFinality() || folded.event().fields().isLinearizable()))) {
-      return failedFuture(
-          new EntityUnavailableException(
-              "the event is blocked by events that this node cannot read", null));
+      return failedFuture(new NotFinalException());
     }
     return hook.apply(new FinalEvent<>(Keys.typeOf(key), Keys.idOf(key), folded));
   }

@@ -19,7 +19,7 @@ export function useCopies(subject) {
   const path =
     subject?.kind === 'key'
       ? withQuery('/data', { prefix: subject.id, limit: 1, values: 'true' })
-      : subject && pathOf(subject);
+      : subject && withQuery(pathOf(subject), { read: 'local' });
   /** @type {Answer<Entity | Keys>[]} */
   const answers = useAnswers(nodes.map(({ name, status }) => (path && status ? at(name, path) : '')));
   return nodes.map(({ name: node, error: silence, isDenied: isClosed }, position) => {
