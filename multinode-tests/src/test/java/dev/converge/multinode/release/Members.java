@@ -41,6 +41,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -159,6 +160,12 @@ final class Members {
         said.getString("user"),
         said.getString("password"),
         Durability.PROCESS);
+  }
+
+  /** Makes a node require the tokens of this file. */
+  void requireTokens(int node, Path file) {
+    AccessConfig access = new AccessConfig(Optional.of(file), AccessConfig.WithoutToken.NONE);
+    configs.set(node - 1, config(node).toBuilder().access(access).build());
   }
 
   /** Switches a node to this database. */
