@@ -13,6 +13,7 @@ import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
 import dev.converge.node.lifecycle.WebhookReceiver;
 import dev.converge.node.lifecycle.WebhookReceiver.Delivery;
+import dev.converge.node.testing.Requests;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -135,6 +136,40 @@ class WebhooksTest {
       assertThat(erasure.envelope()).isEqualTo(audit.accepted("failing").get(2).envelope());
       assertThat(erasure.text("type")).isEqualTo("dev.converge.erasure");
       assertThat(erasure.envelope().path("data")).isEqualTo(json("{'event':null,'state':null}"));
+    }
+  }
+
+  @Test
+  void aWebhookThatDoesNotWaitForFinalityGetsNoConditionalCommandThatLoses() throws Exception {
+    String settings = audit.settings("audit", "note", "stored");
+    try (ClockedCluster cluster = cluster(2)) {
+      cluster.start(
+          new Deployment(
+              Alarms.DEPLOYMENT.offers(), it -> it.settings(ConfigFactory.parseString(settings))),
+          0,
+          1);
+      String path = "/v1/entities/note/n?timeout=1s";
+      for (int node = 0; node < 2; node++) {
+        // A node's first linearizable command needs its peers' types.
+        String patch = "{'command':'patch','fields':{'a':1}}";
+        Requests.text(
+            cluster.uri(node, ""), "POST", "/v1/entities/note/first", patch, "If-None-Match", "*");
+      }
+      cluster.node(0).faults().cut(Set.of(cluster.name(1)));
+      for (int node = 0; node < 2; node++) {
+        String patch = "{'command':'patch','fields':{'by':%s}}".formatted(node);
+        assertThat(
+                Requests.text(cluster.uri(node, ""), "POST", path, patch, "If-None-Match", "*")
+                    .statusCode())
+            .isEqualTo(503);
+      }
+      assertThat(audit.accepted("n")).isEmpty();
+      cluster.node(0).faults().heal();
+      cluster.get(1, "/v1/entities/note/n?read=linearizable").expect(200);
+      cluster.write(1, "note/n?write=final", json("{'command':'delete'}")).expect(200);
+
+      await("the winner and the deletion").until(() -> audit.accepted("n").size() >= 2);
+      assertThat(audit.accepted("n")).hasSize(2);
     }
   }
 

@@ -15,6 +15,9 @@ import dev.converge.node.ddata.PNCounterMapKey;
 import dev.converge.node.ddata.Replicator.Get;
 import dev.converge.node.ddata.Replicator.GetSuccess;
 import dev.converge.node.ddata.Replicator.Update;
+import dev.converge.node.entity.ClaimType;
+import dev.converge.node.entity.Document;
+import dev.converge.node.json.Json;
 import dev.converge.node.region.Tallies.Add;
 import dev.converge.node.region.Tallies.Command;
 import dev.converge.node.region.Tallies.State;
@@ -27,6 +30,7 @@ import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Erasure;
 import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.FinalFeed.FeedEvent;
@@ -87,6 +91,7 @@ class RegionEntitiesTest {
   static void start() throws Exception {
     region =
         new TestRegion(directory, "eu", 4)
+            .settings("converge.documents.order {}")
             .building(node -> node.host(TYPE).host(Till.TYPE).host(Desk.TYPE));
     region.start(1, 2);
   }
@@ -311,6 +316,25 @@ class RegionEntitiesTest {
         .cause()
         .isInstanceOfSatisfying(
             EntityErasedException.class, erased -> assertThat(erased.node()).isEqualTo("eu"));
+  }
+
+  @Test
+  @SuppressWarnings("unchecked") // it is a document type
+  void theDefaultLevelsOfAClaimAndOfAConditionReachTheHost() {
+    var claim = at(1).get(ClaimType.TYPE, region.idAt(2, "name"));
+    assertThat(get(claim.run(ClaimType.take("ada"))).isFinal()).isTrue();
+
+    var type = (EntityType<Document.Command, ?, ?>) at(1).hostedTypes().get("order");
+    var order = at(1).get(type, region.idAt(2, "order"));
+    var create = new Document.Command.Patch(Map.of("by", Json.text("ada")));
+    assertThat(
+            get(order.runIf(now -> now.version().isEmpty(), create, RunOptions.DEFAULT)).isFinal())
+        .isTrue();
+    assertThatThrownBy(
+            () -> get(order.runIf(now -> now.version().isEmpty(), create, RunOptions.DEFAULT)))
+        .hasCauseInstanceOf(PreconditionFailedException.class);
+    assertThatThrownBy(() -> get(remote("if").runIf(now -> true, add(1), RunOptions.DEFAULT)))
+        .hasCauseInstanceOf(CommandRefusedException.class);
   }
 
   @Test
