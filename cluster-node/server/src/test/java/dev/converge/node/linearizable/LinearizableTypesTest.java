@@ -250,8 +250,9 @@ class LinearizableTypesTest {
           .cause()
           .isInstanceOf(EntityUnavailableException.class)
           .hasMessageContaining("the outcome is unknown: the linearizable command was not decided");
-      await("the tentative events").until(() -> done(account.get()).state().balance() == 3);
-      assertThat(done(account.get()).isFinal()).isFalse();
+      await("the tentative events")
+          .until(() -> done(account.get(ReadLevel.local(), null)).state().balance() == 3);
+      assertThat(done(account.get(ReadLevel.local(), null)).isFinal()).isFalse();
     }
     // Neither a refusal nor a read of an untouched entity may come from one side alone.
     assertThatThrownBy(
@@ -447,7 +448,8 @@ class LinearizableTypesTest {
       for (int node = 1; node <= 2; node++) {
         var account = at.apply(node);
         account.run(add("during", -7), PATIENT);
-        await("the tentative events").until(() -> done(account.get()).state().balance() == 4);
+        await("the tentative events")
+            .until(() -> done(account.get(ReadLevel.local(), null)).state().balance() == 4);
       }
 
       type.set(ORDINARY);
