@@ -105,10 +105,15 @@ public record StorageWiring(
       throw new StartupException("converge.actors.journal " + NetworkConfig.JDBC_NEEDS);
     }
     return RegionProvider.load("converge.actors.journal = jdbc")
-        .actorJournal(
-            Servers.named(
-                DatabaseAddress.postgresql(database.url(), database.user(), database.password()),
-                config.name()));
+        .actorJournal(actorsServer(config, network));
+  }
+
+  /** Returns the server of a plain node's JDBC journal for persistent actors. */
+  public static DatabaseAddress actorsServer(NodeConfig config, NetworkConfig network) {
+    DatabaseConfig database = network.actorsDatabase().orElse(config.database());
+    return Servers.named(
+        DatabaseAddress.postgresql(database.url(), database.user(), database.password()),
+        config.name());
   }
 
   /** Prepares a worker, which opens a journal when the region assigns its partition. */

@@ -31,6 +31,8 @@ public record BackupContents(
     void store(List<StoreRow> rows) throws IOException;
 
     default void attachment(FilePiece piece) throws IOException {}
+
+    default void part(Part part, byte[] page) throws IOException {}
   }
 
   /**
@@ -53,6 +55,8 @@ public record BackupContents(
           visitor.page(block.page());
         } else if (block.isAttachment()) {
           visitor.attachment(FilePiece.decode(block.body()));
+        } else if (Part.of(block.kind()).isPresent()) {
+          visitor.part(Part.of(block.kind()).orElseThrow(), block.inflated());
         } else {
           visitor.store(block.rows());
         }

@@ -10,6 +10,7 @@ import dev.converge.node.store.StoreExport;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.entity.hooks.HookMarks;
+import dev.converge.pekko.journal.BackupPart;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.ReplicaLog.ExportPage;
 import dev.converge.pekko.partition.PartitionLayout;
@@ -21,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -39,6 +41,7 @@ final class BackupExport {
 
   private final List<? extends BackupSource> sources;
   private final Optional<FileStore> files;
+  private final Map<Part, BackupPart> parts;
   private final LongSupplier wallMillis;
   private final BackupWriter writer;
 
@@ -107,7 +110,7 @@ final class BackupExport {
       LongSupplier wallMillis,
       OutputStream out)
       throws IOException {
-    this(node, layout, sources, Optional.empty(), wallMillis, out);
+    this(node, layout, sources, Optional.empty(), Map.of(), wallMillis, out);
   }
 
   BackupExport(
@@ -115,16 +118,27 @@ final class BackupExport {
       PartitionLayout layout,
       List<? extends BackupSource> sources,
       Optional<FileStore> files,
+      Map<Part, BackupPart> parts,
       LongSupplier wallMillis,
       OutputStream out)
       throws IOException {
     this.sources = sources;
     this.files = files;
+    this.parts = parts;
     this.wallMillis = wallMillis;
     List<BackupHeader.Settings> settings = sources.stream().map(BackupSource::settings).toList();
     Instant begun = Instant.ofEpochMilli(wallMillis.getAsLong());
     BackupHeader header = new BackupHeader(node, begun, layout, settings);
-    this.writer = new BackupWriter(out, header, files.isPresent());
+    this.writer = new BackupWriter(out, header, files.isPresent(), hasData(parts));
+  }
+
+  /** Returns whether the backup needs format version 4, which earlier releases cannot read. */
+  private static boolean hasData(Map<Part, BackupPart> parts) {
+    try {
+      return !parts.values().stream().allMatch(BackupPart::isEmpty);
+    } catch (RuntimeException e) {
+      return true; // the export reports it
+    }
   }
 
   /** Ends the file without contents, with the reason. */
@@ -148,6 +162,9 @@ final class BackupExport {
       store.get().each(writer::store);
       writer.endStore();
       BackupEnd end = journals();
+      for (Map.Entry<Part, BackupPart> part : parts.entrySet()) {
+        part.getValue().export(page -> writer.part(part.getKey(), page));
+      }
       // Last, because a file is uploaded after the event that references it.
       if (files.isPresent()) {
         new FileExport(files.get(), writer).write(remote);

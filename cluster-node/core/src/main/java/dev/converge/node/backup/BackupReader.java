@@ -79,7 +79,7 @@ public final class BackupReader implements AutoCloseable {
       return rows;
     }
 
-    private byte[] inflated() throws IOException {
+    byte[] inflated() throws IOException {
       try (InflaterInputStream packed = new InflaterInputStream(new ByteArrayInputStream(body))) {
         return packed.readAllBytes();
       }
@@ -95,14 +95,16 @@ public final class BackupReader implements AutoCloseable {
     in = new BufferedInputStream(from, 1 << 16);
     byte[] line = in.readNBytes(BackupWriter.FIRST_LINE.length);
     boolean isSecond = Arrays.equals(line, BackupWriter.PARTITIONED_LINE);
-    boolean hasFiles = Arrays.equals(line, BackupWriter.FILES_LINE);
-    if (!isSecond && !hasFiles && !Arrays.equals(line, BackupWriter.FIRST_LINE)) {
+    boolean isLater =
+        Arrays.equals(line, BackupWriter.FILES_LINE)
+            || Arrays.equals(line, BackupWriter.PARTS_LINE);
+    if (!isSecond && !isLater && !Arrays.equals(line, BackupWriter.FIRST_LINE)) {
       String text = new String(line, StandardCharsets.US_ASCII);
       throw new BackupException(
           text.startsWith(NAME)
               ? "the backup has format version "
                   + text.substring(NAME.length()).strip()
-                  + ", but this release reads only versions 1 to 3"
+                  + ", but this release reads only versions 1 to 4"
               : "the file is not a Converge backup");
     }
     count(line);
@@ -116,7 +118,7 @@ public final class BackupReader implements AutoCloseable {
       throw new BackupException("cannot read the backup header: " + e.getMessage());
     }
     boolean isPartitioned = header.layout().isPartitioned();
-    if (!hasFiles && isPartitioned != isSecond) {
+    if (!isLater && isPartitioned != isSecond) {
       throw damaged(0);
     }
     sections = isPartitioned ? 0 : 1;
@@ -180,7 +182,7 @@ public final class BackupReader implements AutoCloseable {
   }
 
   private static boolean isKnown(char kind) {
-    return "HSPJAEF".indexOf(kind) >= 0;
+    return "HSPJAEF".indexOf(kind) >= 0 || Part.of(kind).isPresent();
   }
 
   /**

@@ -9,6 +9,7 @@ import dev.converge.node.entity.DocumentSettings;
 import dev.converge.node.store.StoreDatabase;
 import dev.converge.node.store.StoreRow;
 import dev.converge.pekko.entity.hooks.HookMarks;
+import dev.converge.pekko.journal.BackupPart;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.history.ExportedPage;
@@ -99,6 +100,7 @@ public final class BackupRestorer {
    * @param layout the backup's, or one into which it can be {@linkplain Split split}
    * @param journals one for each partition of the layout, in order
    * @param dataDir the directory that receives the files; null to omit them
+   * @param others the receivers of the other data; what has none is omitted
    * @throws BackupException if an interrupted restore of other data has completed a journal
    * @throws JournalException if a database does not take it
    */
@@ -106,7 +108,8 @@ public final class BackupRestorer {
       PartitionLayout layout,
       List<JournalDatabase> journals,
       RestoredStore store,
-      @Nullable Path dataDir)
+      @Nullable Path dataDir,
+      Map<Part, BackupPart.Pages> others)
       throws IOException {
     Split split = new Split(backup.header().layout(), layout);
     Optional<FileImport> files = Optional.ofNullable(dataDir).map(FileImport::new);
@@ -152,6 +155,11 @@ public final class BackupRestorer {
               files.get().add(piece);
             }
           }
+
+          @Override
+          public void part(Part part, byte[] page) throws IOException {
+            others.getOrDefault(part, omitted -> {}).add(page);
+          }
         });
     while (!underWay.isEmpty()) {
       join(underWay.remove());
@@ -167,7 +175,8 @@ public final class BackupRestorer {
   /** Restores the backup's partitions and an undivided store, without files. */
   public Report into(List<JournalDatabase> journals, @Nullable StoreDatabase store)
       throws IOException {
-    return into(backup.header().layout(), journals, new RestoredStore(1, whole -> store), null);
+    return into(
+        backup.header().layout(), journals, new RestoredStore(1, whole -> store), null, Map.of());
   }
 
   private void begin(Split split, RestoredJournal journal) {

@@ -28,6 +28,9 @@ final class BackupWriter {
   /** The first line of a node with files, which readers of earlier versions would lose. */
   static final byte[] FILES_LINE = "converge backup 3\n".getBytes(StandardCharsets.US_ASCII);
 
+  /** The first line of a backup that may also have blocks of a {@link Part}. */
+  static final byte[] PARTS_LINE = "converge backup 4\n".getBytes(StandardCharsets.US_ASCII);
+
   static final char HEADER = 'H';
   static final char STORE = 'S';
   static final char JOURNAL = 'J';
@@ -47,17 +50,22 @@ final class BackupWriter {
 
   private final OutputStream out;
   private final boolean isPartitioned;
+  private final boolean hasParts;
   private final MessageDigest digest = Sha256.digest();
   private BinaryWriter rows = new BinaryWriter();
 
   BackupWriter(OutputStream out, BackupHeader header) throws IOException {
-    this(out, header, false);
+    this(out, header, false, false);
   }
 
-  BackupWriter(OutputStream out, BackupHeader header, boolean hasFiles) throws IOException {
+  BackupWriter(OutputStream out, BackupHeader header, boolean hasFiles, boolean hasParts)
+      throws IOException {
     this.out = out;
     this.isPartitioned = header.layout().isPartitioned();
-    if (hasFiles) {
+    this.hasParts = hasParts;
+    if (hasParts) {
+      write(PARTS_LINE);
+    } else if (hasFiles) {
       write(FILES_LINE);
     } else {
       write(isPartitioned ? PARTITIONED_LINE : FIRST_LINE);
@@ -117,6 +125,16 @@ final class BackupWriter {
   /** Adds a piece of a file. It is not deflated, since most attachments are compressed already. */
   void attachment(FilePiece piece) throws IOException {
     block(ATTACHMENT, piece.encode());
+  }
+
+  /** Adds a page of a part. */
+  void part(Part part, byte[] page) throws IOException {
+    if (!hasParts) {
+      throw new IllegalStateException(
+          "the first cold telemetry or persistent actor was stored during the backup; take a new"
+              + " backup");
+    }
+    block(part.letter, deflated(page));
   }
 
   /** Adds a row of the store; what belongs to a bucket comes together. */

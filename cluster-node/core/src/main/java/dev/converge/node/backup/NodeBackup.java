@@ -3,12 +3,16 @@ package dev.converge.node.backup;
 import dev.converge.engine.membership.ReplicaLifecycle;
 import dev.converge.node.files.FileService;
 import dev.converge.node.store.StoreExport;
+import dev.converge.node.telemetry.TelemetryService;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.Partitions;
+import dev.converge.pekko.journal.BackupPart;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -24,17 +28,27 @@ public final class NodeBackup {
   private final Partitions partitions;
   private final Supplier<StoreExport> store;
   private final Optional<FileService> files;
+  private final Optional<TelemetryService> telemetry;
+  private final Map<Part, BackupPart> parts = new EnumMap<>(Part.class);
   private final LongSupplier wallMillis;
   private final AtomicBoolean isUnderWay = new AtomicBoolean();
 
-  /** Creates the instance for a node that may have files, which follow the journals. */
+  /**
+   * Creates the instance for a node that may have files and persistent actors, which follow the
+   * journals.
+   */
   public NodeBackup(
       String node,
       Partitions partitions,
       Supplier<StoreExport> store,
       Optional<FileService> files,
+      Optional<TelemetryService> telemetry,
+      Map<Part, BackupPart> actors,
       LongSupplier wallMillis) {
     this.files = files;
+    this.telemetry = telemetry;
+    parts.putAll(actors);
+    telemetry.ifPresent(service -> parts.put(Part.COLD_TELEMETRY, service.backup()));
     this.node = node;
     this.partitions = partitions;
     this.store = store;
@@ -108,9 +122,25 @@ public final class NodeBackup {
 
   void export(List<? extends BackupSource> sources, boolean isComplete, OutputStream out)
       throws IOException {
+    String failure = null;
+    try {
+      telemetry.filter(service -> isComplete).ifPresent(TelemetryService::catchUp);
+    } catch (IllegalStateException e) {
+      failure = e.getMessage();
+    }
     BackupExport export =
         new BackupExport(
-            node, partitions.layout(), sources, files.map(FileService::store), wallMillis, out);
+            node,
+            partitions.layout(),
+            sources,
+            files.map(FileService::store),
+            parts,
+            wallMillis,
+            out);
+    if (failure != null) {
+      export.refuse(failure);
+      return;
+    }
     if (!isUnderWay.compareAndSet(false, true)) {
       export.refuse("another backup is already in progress on " + node);
       return;

@@ -51,7 +51,13 @@ record HttpWiring(HttpApi api, Optional<DeviceServices> edge) {
     EdgeWiring devices = EdgeWiring.start(features, storage, types, entities, services, lifetime);
     NodeBackup backup =
         new NodeBackup(
-            config.name(), partitions, store::export, features.files, setup.wallMillis());
+            config.name(),
+            partitions,
+            store::export,
+            features.files,
+            features.readings,
+            ActorParts.of(setup, storage),
+            setup.wallMillis());
     Optional<Region> region = partitions.region();
     AdminApi.Setup admin =
         new AdminApi.Setup(

@@ -1,7 +1,10 @@
 package dev.converge.node.features;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.backup.BackupRestorer;
+import dev.converge.node.backup.Part;
 import dev.converge.node.backup.RestoredStore;
 import dev.converge.node.backup.Split;
 import dev.converge.node.config.NodeConfig;
@@ -11,16 +14,28 @@ import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.storage.RegionDatabases;
 import dev.converge.node.storage.RestoreTarget;
 import dev.converge.node.store.StoreDatabase;
+import dev.converge.node.telemetry.ColdBackup;
+import dev.converge.pekko.journal.ActorBackup;
+import dev.converge.pekko.journal.BackupPart;
+import dev.converge.pekko.journal.DatabaseAddress;
+import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Restores a backup into a stopped, empty node. */
 public final class OfflineRestore {
+  private static final Logger LOG = LoggerFactory.getLogger(OfflineRestore.class);
+
   private OfflineRestore() {}
 
   /**
@@ -88,14 +103,41 @@ public final class OfflineRestore {
       BackupContents backup,
       @Nullable Instant until)
       throws StartupException, IOException {
+    return run(node, region, ConfigFactory.empty(), layout, file, backup, until, LOG::warn);
+  }
+
+  /**
+   * Works likewise, and also finds the JDBC journal of a plain node's persistent actors.
+   *
+   * @param raw the configuration that {@code node} is from
+   * @param notices is told of data that is not restored
+   */
+  public static BackupRestorer.Report run(
+      NodeConfig node,
+      Optional<RegionSettings> region,
+      Config raw,
+      PartitionLayout layout,
+      Path file,
+      BackupContents backup,
+      @Nullable Instant until,
+      Consumer<String> notices)
+      throws StartupException, IOException {
+    Optional<DatabaseAddress> server = ActorParts.jdbcServer(node, region.isPresent(), raw);
     BackupRestorer restoring = BackupRestorer.prepare(file, backup, until);
     return RestoreTarget.fill(
         node,
         region,
         layout,
         (journals, files) -> {
-          try (RestoredStore store = region.isPresent() ? divided(node, layout) : whole(node)) {
-            return restoring.into(layout, journals, store, files);
+          try (RestoredStore store = region.isPresent() ? divided(node, layout) : whole(node);
+              JournalDatabase root = layout.isPartitioned() ? NodeStorage.openRoot(node) : null;
+              ActorParts.JdbcRestore jdbc = new ActorParts.JdbcRestore(server, notices)) {
+            Optional<Path> shared = region.map(RegionSettings::sharedDir);
+            Map<Part, BackupPart.Pages> parts = new EnumMap<>(Part.class);
+            parts.put(Part.COLD_TELEMETRY, ColdBackup.restoreTo(node, shared, layout, until));
+            parts.put(Part.ACTORS, ActorBackup.restoreTo(root == null ? journals.get(0) : root));
+            parts.put(Part.JDBC_ACTORS, jdbc);
+            return restoring.into(layout, journals, store, files, parts);
           }
         });
   }

@@ -56,18 +56,20 @@ public sealed class ColdLocations {
         .orElseGet(() -> NodeStorage.localDir(node, partition).resolve(DEFAULT));
   }
 
+  /** Returns the directory of a region that shares {@code sharedDir}. */
+  static Path sharedRoot(NodeConfig node, Path sharedDir) {
+    Optional<Path> cold = node.edge().telemetry().cold();
+    return sharedDir.resolve(cold.map(it -> it.resolve(node.name())).orElse(Path.of(DEFAULT)));
+  }
+
   private static final class Shared extends ColdLocations {
     private final Region region;
     private final Path shared;
 
     Shared(NodeConfig node, Region region) {
       super(node);
-      Optional<Path> cold = node.edge().telemetry().cold();
       this.region = region;
-      this.shared =
-          region
-              .sharedDir()
-              .resolve(cold.map(it -> it.resolve(node.name())).orElse(Path.of(DEFAULT)));
+      this.shared = sharedRoot(node, region.sharedDir());
     }
 
     @Override

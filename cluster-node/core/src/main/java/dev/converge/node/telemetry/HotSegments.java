@@ -11,6 +11,8 @@ import dev.converge.telemetry.TelemetryType;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A cursor over the events of a device that the cold files lack, in the order of the journal. It
@@ -25,7 +27,7 @@ final class HotSegments {
   }
 
   /** The journal of one replica. Its positions mean nothing in that of another. */
-  record Journal(String replica, Rows rows) {}
+  record Journal(String replica, Rows rows, Function<String, Optional<BaseSnapshot>> base) {}
 
   private record Row(long position, EventRecord event) {
     String replica() {
@@ -98,6 +100,7 @@ final class HotSegments {
     manifest.position = row.position();
     manifest.replica = journal.replica();
     manifest.times.put(row.replica(), row.event().time().packed());
+    manifest.dots.merge(row.replica(), row.event().dot().sequence(), Math::max);
     return readings.stream().map(reading -> new ReceivedReading(reading, received)).toList();
   }
 }

@@ -24,6 +24,12 @@ final class Manifest {
    */
   final Map<String, Long> times = new TreeMap<>();
 
+  /** The sequence number of that event, by replica. Releases up to 0.7.0 omit it. */
+  final Map<String, Long> dots = new TreeMap<>();
+
+  /** The time of arrival up to which the files lack readings, or 0. */
+  long missingUntil;
+
   /** The journal position of the last event taken in. */
   long position;
 
@@ -39,6 +45,11 @@ final class Manifest {
   record ColdFile(
       String name, String sha256, long readings, long earliest, long latest, long received) {}
 
+  /** Returns whether this has taken in a replica's events at least as far as another. */
+  boolean reaches(Manifest other, String origin) {
+    return times.getOrDefault(origin, -1L) >= other.times.getOrDefault(origin, -1L);
+  }
+
   byte[] encode() {
     ObjectNode json =
         Json.object()
@@ -47,6 +58,10 @@ final class Manifest {
             .put("position", position)
             .put("written", written);
     times.forEach(json.putObject("times")::put);
+    dots.forEach(json.putObject("dots")::put);
+    if (missingUntil > 0) {
+      json.put("missingUntil", missingUntil);
+    }
     json.set("files", Json.tree(files));
     return Json.show(json.set("summary", summary.json()));
   }
@@ -65,6 +80,10 @@ final class Manifest {
     json.required("times")
         .properties()
         .forEach(time -> manifest.times.put(time.getKey(), time.getValue().asLong()));
+    json.path("dots")
+        .properties()
+        .forEach(dot -> manifest.dots.put(dot.getKey(), dot.getValue().asLong()));
+    manifest.missingUntil = json.path("missingUntil").asLong();
     for (JsonNode file : json.required("files")) {
       manifest.files.add(
           new ColdFile(

@@ -1,9 +1,12 @@
 package dev.converge.node.telemetry;
 
+import dev.converge.engine.membership.ReplicaLifecycle;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Erasure;
+import dev.converge.pekko.Partition;
+import dev.converge.pekko.requests.NodeRequests;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.ThreadScheduler;
 import dev.converge.pekko.types.Keys;
@@ -13,11 +16,18 @@ import dev.converge.pekko.wire.LogRow;
 import dev.converge.telemetry.TelemetryType;
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,8 +38,12 @@ final class PartitionTelemetry {
 
   private static final Logger LOG = LoggerFactory.getLogger(TelemetryService.class);
   private static final int DEVICES_A_PAGE = 500;
+  private static final Duration LONGEST_RETRY = Duration.ofMinutes(15);
+  private static final long CATCH_UP_SECONDS = 30;
 
   private final Entities entities;
+  private final BooleanSupplier isJoining;
+  private final ColdPeers peers;
   private final TelemetryTiers tiers;
   private final ColdLock lock;
   private final ThreadScheduler worker;
@@ -39,9 +53,27 @@ final class PartitionTelemetry {
 
   private volatile boolean isClosed;
 
+  /** The result of the last complete sweep; null before the first. */
+  private volatile @Nullable Missing missing;
+
+  /**
+   * The devices that lack cold files.
+   *
+   * @param failure why a peer's files could not be copied, if they could not
+   */
+  private record Missing(int devices, @Nullable String failure) {
+    static final Missing NONE = new Missing(0, null);
+
+    Missing and(Missing other) {
+      return new Missing(devices + other.devices, failure == null ? other.failure : failure);
+    }
+  }
+
   PartitionTelemetry(
-      Entities entities, TelemetryTiers tiers, ColdLock lock, ThreadScheduler worker) {
-    this.entities = entities;
+      Partition partition, TelemetryTiers tiers, ColdLock lock, ThreadScheduler worker) {
+    this.entities = partition.entities();
+    this.isJoining = () -> partition.replicas().phase() == ReplicaLifecycle.Phase.JOINING;
+    this.peers = new ColdPeers(NodeRequests.of(partition), tiers);
     this.tiers = tiers;
     this.lock = lock;
     this.worker = worker;
@@ -65,8 +97,50 @@ final class PartitionTelemetry {
     }
   }
 
-  /** Archives what is old enough of every device. Blocks. */
+  /** Sweeps after a pause, and again with growing pauses while files are missing. */
+  void sweepUntilComplete(Duration pause) {
+    worker.later(
+        pause,
+        () -> {
+          sweep();
+          if (!isComplete() && !isClosed && pause.compareTo(LONGEST_RETRY) < 0) {
+            sweepUntilComplete(isJoining.getAsBoolean() ? pause : pause.multipliedBy(2));
+          }
+        });
+  }
+
+  private boolean isComplete() {
+    return Missing.NONE.equals(missing);
+  }
+
+  /** See {@link TelemetryService#catchUp}. */
+  void catchUp() {
+    if (isComplete()) {
+      return;
+    }
+    try {
+      worker.submit(this::sweep).get(CATCH_UP_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      if (missing == null) {
+        throw new IllegalStateException(
+            "the node is still checking or copying its cold telemetry; retry later", e);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("the node is stopping", e);
+    }
+    Missing left = missing;
+    if (left != null && left.failure() != null) {
+      throw new IllegalStateException(left.failure() + "; retry, or back up another node");
+    }
+  }
+
+  /** Copies the missing files of every device, and archives what is old enough. Blocks. */
   void sweep() {
+    if (isJoining.getAsBoolean()) {
+      return; // its journal may have a snapshot, but not yet the rows
+    }
+    Missing found = Missing.NONE;
     String after = "";
     boolean isMore = true;
     try {
@@ -74,16 +148,59 @@ final class PartitionTelemetry {
         List<String> devices =
             entities.idsWithErased(TelemetryType.TYPE, "", after, DEVICES_A_PAGE);
         for (String device : devices) {
+          found = found.and(repair(device));
           maintain(device, 0);
           after = device;
         }
         isMore = devices.size() == DEVICES_A_PAGE;
       }
+      if (found.devices() > 0 && !found.equals(missing)) {
+        LOG.warn(
+            "queries for older readings of {} devices fail until their cold files are copied: {}",
+            found.devices(),
+            Objects.requireNonNullElse(found.failure(), "no reachable node has them"));
+      }
+      missing = found;
     } catch (RuntimeException e) {
       if (Failures.cause(e) instanceof EntityUnavailableException) {
         LOG.debug("cannot list the devices with telemetry yet", e); // as while the node returns
       } else if (!isClosed) {
         LOG.warn("cannot list the devices with telemetry; will retry: {}", e.toString());
+      }
+    }
+  }
+
+  private Missing repair(String device) {
+    if (!TelemetryType.isDevice(device)) {
+      return Missing.NONE;
+    }
+    try {
+      if (isClosed
+          || entities.isErased(TelemetryType.TYPE, device)
+          || tiers.isComplete(device, tiers.cold(device).manifest())) {
+        return Missing.NONE;
+      }
+      if (!peers.copy(
+          device,
+          step -> change(() -> !entities.isErased(TelemetryType.TYPE, device) && step.run()))) {
+        return new Missing(1, null);
+      }
+      LOG.info("copied the cold telemetry of {}", device);
+      return Missing.NONE;
+    } catch (IOException | RuntimeException e) {
+      return new Missing(1, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Runs a change of the files as their only writer; returns false if this is closed. */
+  private boolean change(ColdPeers.Change change) throws IOException {
+    synchronized (tiers) {
+      if (isClosed) {
+        return false;
+      }
+      Closeable held = lock.take();
+      try (held) {
+        return change.run();
       }
     }
   }
@@ -94,19 +211,14 @@ final class PartitionTelemetry {
       return true; // any id can be erased, but only a device has readings
     }
     try {
-      synchronized (tiers) {
-        if (isClosed) {
-          return false;
-        }
-        Closeable held = lock.take();
-        try (held) {
-          if (entities.isErased(TelemetryType.TYPE, device)) {
-            tiers.erase(device);
-            return true;
-          }
-          return !worker.isShutdown() && tiers.archive(device, position);
-        }
-      }
+      return change(
+          () -> {
+            if (entities.isErased(TelemetryType.TYPE, device)) {
+              tiers.erase(device);
+              return true;
+            }
+            return !worker.isShutdown() && tiers.archive(device, position);
+          });
     } catch (IOException | RuntimeException e) {
       LOG.warn(
           "cannot update the cold telemetry of {}, so its segments remain in the journal:" + " {}",

@@ -8,6 +8,7 @@ import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -39,6 +40,12 @@ public final class ReadingCursor implements Closeable {
       Runnable release)
       throws IOException {
     Manifest manifest = cold.manifest();
+    BaseSnapshot.markMissing(journal, query.device(), manifest);
+    if (manifest.missingUntil > forgottenBefore && manifest.missingUntil >= query.from()) {
+      throw new IOException(
+          "it lacks readings of %s that arrived up to %s. It copies them as soon as it reaches a node that has them; until then, pass a later 'from'"
+              .formatted(query.device(), Instant.ofEpochMilli(manifest.missingUntil)));
+    }
     this.query = query;
     this.cold = cold;
     this.files =

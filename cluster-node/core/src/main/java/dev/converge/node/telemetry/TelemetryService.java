@@ -9,7 +9,8 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.Partitions;
-import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.journal.BackupPart;
+import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.platform.PrivateFiles;
 import dev.converge.pekko.threads.ThreadScheduler;
 import dev.converge.pekko.types.Keys;
@@ -41,9 +42,11 @@ public final class TelemetryService implements AutoCloseable {
 
   private final Partitions partitions;
   private final ThreadScheduler worker;
+  private final BackupPart backup;
   private final Map<Integer, PartitionTelemetry> attached = new ConcurrentHashMap<>();
 
-  private TelemetryService(Partitions partitions, ThreadScheduler worker) {
+  private TelemetryService(Partitions partitions, ThreadScheduler worker, BackupPart backup) {
+    this.backup = backup;
     this.partitions = partitions;
     this.worker = worker;
   }
@@ -75,7 +78,13 @@ public final class TelemetryService implements AutoCloseable {
       if (type instanceof TelemetryType telemetry) {
         cold.requireComplete(partitions.layout());
         TelemetryService service =
-            new TelemetryService(partitions, new ThreadScheduler("converge-telemetry", 1, ended));
+            new TelemetryService(
+                partitions,
+                new ThreadScheduler("converge-telemetry", 1, ended),
+                new ColdBackup(
+                    cold,
+                    partitions.layout(),
+                    () -> TelemetryTiers.forgottenBefore(config, wallMillis)));
         partitions.onOpen(
             partition -> {
               Path root = cold.root(partition.id());
@@ -98,19 +107,20 @@ public final class TelemetryService implements AutoCloseable {
     return Optional.empty();
   }
 
-  private static HotSegments.Journal journalOf(ReplicaLog log, ColdLocations cold) {
+  private static HotSegments.Journal journalOf(JournalDatabase log, ColdLocations cold) {
     return new HotSegments.Journal(
         log.self().toString(),
         (key, after, maxRows) -> {
           List<LogRow> rows = log.entityRows(key, after, maxRows);
           cold.requireCurrent(log);
           return rows;
-        });
+        },
+        key -> BaseSnapshot.of(log.checkpoints(key)));
   }
 
   private void attach(Partition partition, TelemetryTiers tiers, ColdLock lock) {
     int number = partition.id().number();
-    PartitionTelemetry own = new PartitionTelemetry(partition.entities(), tiers, lock, worker);
+    PartitionTelemetry own = new PartitionTelemetry(partition, tiers, lock, worker);
     partition.database().addRowListener(rows -> rows.forEach(own::committed));
     attached.put(number, own);
     partition.onClose(
@@ -118,7 +128,7 @@ public final class TelemetryService implements AutoCloseable {
           attached.remove(number, own);
           own.close();
         });
-    worker.later(Duration.ofMillis(SHORTEST_PAUSE), own::sweep);
+    own.sweepUntilComplete(Duration.ofMillis(SHORTEST_PAUSE));
   }
 
   /**
@@ -132,6 +142,21 @@ public final class TelemetryService implements AutoCloseable {
     String device = Keys.idOf(key);
     PartitionTelemetry own = attached.get(partitionOf(device));
     return own != null && own.maintain(device, position);
+  }
+
+  /** Returns the cold files of all partitions, wherever these are hosted. */
+  public BackupPart backup() {
+    return backup;
+  }
+
+  /**
+   * Copies the cold files that the partitions in this process lack, and reachable peers have.
+   * Blocks.
+   *
+   * @throws IllegalStateException if that fails or takes too long
+   */
+  public void catchUp() {
+    attached.values().forEach(PartitionTelemetry::catchUp);
   }
 
   /** Returns the partition that must be open on this node for a query of a device. */

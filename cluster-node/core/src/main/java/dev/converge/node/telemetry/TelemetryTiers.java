@@ -52,7 +52,7 @@ final class TelemetryTiers {
     try {
       return new ReadingCursor(
           query,
-          new ColdDirectory(root, query.device()),
+          cold(query.device()),
           journal,
           forgottenBefore(),
           migrator,
@@ -69,9 +69,10 @@ final class TelemetryTiers {
    * @return whether the journal may drop the rows up to the position
    */
   synchronized boolean archive(String device, long position) throws IOException {
-    ColdDirectory cold = new ColdDirectory(root, device);
+    ColdDirectory cold = cold(device);
     Manifest manifest = cold.manifest();
     cold.forget(manifest, forgottenBefore());
+    BaseSnapshot.markMissing(journal, device, manifest); // before later files hide it
     HotSegments hot = new HotSegments(journal, device, manifest);
     long hotSince = wallMillis.getAsLong() - config.hot().toMillis();
     while (hot.hasNext() && (hot.nextPosition() <= position || hot.nextReceived() <= hotSince)) {
@@ -84,8 +85,37 @@ final class TelemetryTiers {
     return pinsOf(device).noneMatch(pin -> pin.isStale().get());
   }
 
+  ColdDirectory cold(String device) {
+    return new ColdDirectory(root, device);
+  }
+
+  /** Returns whether the journal and the files of a manifest have all readings that are kept. */
+  boolean isComplete(String device, Manifest manifest) {
+    BaseSnapshot.markMissing(journal, device, manifest);
+    return manifest.missingUntil <= forgottenBefore();
+  }
+
+  /** Returns whether the files of a peer's manifest would leave nothing missing. */
+  boolean canTake(String device, Manifest theirs) throws IOException {
+    Manifest own = cold(device).manifest();
+    theirs.files.removeIf(file -> file.received() < forgottenBefore());
+    return isComplete(device, theirs)
+        && own.times.keySet().stream()
+            .allMatch(origin -> theirs.dots.containsKey(origin) || theirs.reaches(own, origin));
+  }
+
+  /** Replaces a device's files with copies, unless compaction has overtaken those. */
+  synchronized boolean take(String device, Manifest copies) throws IOException {
+    if (!canTake(device, copies)) {
+      return false;
+    }
+    cold(device).install(copies);
+    pinsOf(device).forEach(pin -> pin.isStale().set(true));
+    return true;
+  }
+
   synchronized void erase(String device) throws IOException {
-    new ColdDirectory(root, device).erase();
+    cold(device).erase();
   }
 
   private Stream<Pin> pinsOf(String device) {
@@ -93,6 +123,12 @@ final class TelemetryTiers {
   }
 
   private long forgottenBefore() {
-    return config.forget().isZero() ? 0 : wallMillis.getAsLong() - config.forget().toMillis();
+    return forgottenBefore(config, wallMillis);
+  }
+
+  static long forgottenBefore(TelemetryConfig config, LongSupplier wallMillis) {
+    return config.forget().isZero()
+        ? 0
+        : Math.max(0, wallMillis.getAsLong() - config.forget().toMillis());
   }
 }

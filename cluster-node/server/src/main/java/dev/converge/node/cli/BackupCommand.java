@@ -30,12 +30,12 @@ import picocli.CommandLine.Spec;
     name = "backup",
     description = {
       "Back up a running node, or verify a backup file.",
-      "The file contains the entities with their history, and the store. Every node holds"
-          + " a full replica, so one node's backup can restore the cluster with converge"
-          + " restore-from.",
-      "Cold telemetry files, journal archives, events of non-replicated persistent actors,"
-          + " configuration, certificates, tokens and plugins are not included. Copy them"
-          + " separately."
+      "The file contains the entities with their history, the store, attachments and cold"
+          + " telemetry. Every node holds a full replica, so one node's backup can restore the"
+          + " cluster with converge restore-from. It also contains that node's persistent actors,"
+          + " which are not replicated. Only its owner can read it.",
+      "Journal archives, configuration, certificates, tokens and plugins are not included. Copy"
+          + " them separately."
     },
     mixinStandardHelpOptions = true)
 final class BackupCommand implements Callable<Integer> {

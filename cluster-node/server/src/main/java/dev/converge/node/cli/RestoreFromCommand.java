@@ -71,7 +71,7 @@ final class RestoreFromCommand implements Callable<Integer> {
       paramLabel = "TIME",
       description =
           "Restore entities to this point in time, such as 2027-03-01T12:00:00Z. The store"
-              + " has no history and is restored as of the backup.")
+              + " and persistent actors are restored as of the backup.")
   private @Nullable String until;
 
   @Option(
@@ -114,7 +114,14 @@ final class RestoreFromCommand implements Callable<Integer> {
       checkPeers(node);
       BackupRestorer.Report report =
           OfflineRestore.run(
-              node, RegionSettings.from(loaded.raw(), node), layout, file, backup, moment);
+              node,
+              RegionSettings.from(loaded.raw(), node),
+              loaded.raw(),
+              layout,
+              file,
+              backup,
+              moment,
+              this::say);
       say(
           "Restored: "
               + report.events()

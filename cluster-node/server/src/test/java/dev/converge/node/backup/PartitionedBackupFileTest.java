@@ -196,9 +196,9 @@ class PartitionedBackupFileTest {
   @Test
   void anUnknownVersionIsNamed() {
     byte[] newer = backup.clone();
-    newer[16] = '4';
+    newer[16] = '5';
     assertThatThrownBy(() -> check(newer))
-        .hasMessage("the backup has format version 4, but this release reads only versions 1 to 3");
+        .hasMessage("the backup has format version 5, but this release reads only versions 1 to 4");
   }
 
   private static void assertComplete(BackupContents contents) {

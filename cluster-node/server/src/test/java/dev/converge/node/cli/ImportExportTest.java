@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 /** The commands import and export at a real node. */
 @Timeout(120)
@@ -387,7 +388,8 @@ class ImportExportTest {
     String file = write("private.csv", "id,n\nprivate1,1\n,2\n");
     assertThat(run("import", "note", file)).contains("rejected: 1");
     Path backup = folder.resolve("private.backup");
-    assertThat(run("backup", "--out", backup.toString())).startsWith("0 ");
+    assertThat(new CommandLine(new BackupCommand()).execute(withUrl("--out", backup.toString())))
+        .isZero();
     for (Path each :
         List.of(data, backup, export("note", "private", "csv"), Path.of(file + ".rejected.csv"))) {
       Modes.assertPrivate(each);

@@ -22,7 +22,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,8 @@ class TelemetryTiersTest {
 
   @TempDir Path root;
   private final List<LogRow> journal = new ArrayList<>();
+  private Optional<BaseSnapshot> base = Optional.empty();
+  private final Map<ReplicaId, Long> dots = new HashMap<>();
   private long now;
   private int position;
   private TelemetryTiers tiers;
@@ -49,7 +53,7 @@ class TelemetryTiersTest {
         (key, after, most) ->
             journal.stream().filter(row -> row.position() > after).limit(most).toList();
     return new TelemetryTiers(
-        new HotSegments.Journal(replica, rows),
+        new HotSegments.Journal(replica, rows, key -> base),
         root,
         new TelemetryConfig(Duration.ofDays(7), Optional.empty(), Duration.ofDays(30)),
         ReadingSchemas.NONE,
@@ -65,7 +69,7 @@ class TelemetryTiersTest {
     position++;
     EventRecord event =
         new EventRecord(
-            Dot.of(origin, position),
+            Dot.of(origin, dots.merge(origin, 1L, Long::sum)),
             new HybridTimestamp(now, position),
             CausalContext.empty(),
             1,
@@ -174,6 +178,73 @@ class TelemetryTiersTest {
     Files.delete(root.resolve("d/manifest.json"));
     assertThatThrownBy(() -> tiers.archive("d", position))
         .hasMessageContaining("manifest.json is missing");
+  }
+
+  /** Takes a snapshot of all events so far. */
+  private void snapshot() {
+    base =
+        Optional.of(new BaseSnapshot(VersionVector.of(dots), new HybridTimestamp(now, position)));
+  }
+
+  @Test
+  void aQueryFailsOverCompactedReadingsThatNoFileHas() throws IOException {
+    now = 1;
+    arrive("a", 1, 1);
+    snapshot();
+    assertThat(read(ALL)).containsExactly(1);
+    journal.clear();
+    now += 8 * DAY;
+    arrive("a", 2, 2);
+    for (int archived = 0; archived < 2; archived++) {
+      assertThatThrownBy(() -> read(ALL)).hasMessageContaining("lacks readings of d");
+      assertThat(read(new TelemetryQuery("d", 2, 9, "", 9))).containsExactly(2);
+      assertThat(tiers.archive("d", position)).isTrue();
+    }
+    now += 23 * DAY;
+    assertThat(read(ALL)).as("the missing ones have expired").containsExactly(2);
+  }
+
+  @Test
+  void aLaterEventOfAnotherReplicaDoesNotHideAMissingOne() throws IOException {
+    now = 1;
+    arrive("b", 1, 1);
+    journal.clear();
+    arrive("a", 2, 2);
+    tiers.archive("d", position);
+    snapshot();
+    assertThatThrownBy(() -> read(ALL)).hasMessageContaining("lacks readings of d");
+  }
+
+  @Test
+  void aManifestWithoutDotsIsTrustedAsFarAsItsTimesGo() throws IOException {
+    now = 1;
+    arrive("a", 1, 1);
+    tiers.archive("d", position);
+    Manifest old = tiers.cold("d").manifest();
+    old.dots.clear();
+    tiers.cold("d").install(old);
+    snapshot();
+    journal.clear();
+    assertThat(read(ALL)).containsExactly(1);
+    arrive("a", 2, 2);
+    snapshot();
+    assertThat(read(ALL)).containsExactly(1, 2);
+    journal.clear();
+    assertThatThrownBy(() -> read(ALL)).hasMessageContaining("lacks readings of d");
+  }
+
+  @Test
+  void aRestorePointCutsTheFiles() throws IOException {
+    for (now = 1; now <= 3; now++) {
+      arrive("a", now, now);
+    }
+    tiers.archive("d", position);
+    journal.clear();
+    Manifest manifest = tiers.cold("d").manifest();
+    tiers.cold("d").cut(manifest, 2);
+    tiers.cold("d").install(manifest);
+    assertThat(read(ALL)).containsExactly(1, 2);
+    assertThat(firstFile()).doesNotExist();
   }
 
   @Test

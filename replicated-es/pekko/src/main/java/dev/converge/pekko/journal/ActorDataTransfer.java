@@ -21,13 +21,26 @@ public final class ActorDataTransfer {
   private static final int PAGE = 100;
 
   /** The rows of actors in a table, whose first two columns are its primary key. */
-  private record Table(String name, List<String> columns, String condition, int pageSize) {
+  record Table(String name, List<String> columns, String condition, int pageSize) {
     String columnList() {
       return '"' + String.join("\", \"", columns) + '"';
     }
+
+    /** Returns the query for a page: of an actor, after a sequence number, with a limit. */
+    String select() {
+      return """
+          SELECT %s FROM "%s" WHERE "persistence_id" = ? AND "sequence_number" > ? AND %s
+          ORDER BY "persistence_id", "sequence_number" LIMIT ?"""
+          .formatted(columnList(), name, condition);
+    }
+
+    String insert() {
+      return "INSERT INTO \"%s\" (%s) VALUES (?%s)"
+          .formatted(name, columnList(), ", ?".repeat(columns.size() - 1));
+    }
   }
 
-  private static final List<Table> TABLES =
+  static final List<Table> TABLES =
       List.of(
           new Table(
               "message_log",
@@ -109,7 +122,7 @@ public final class ActorDataTransfer {
     }
   }
 
-  private static Set<String> actorsIn(Connection connection) throws SQLException {
+  static Set<String> actorsIn(Connection connection) throws SQLException {
     Set<String> ids = new HashSet<>();
     for (Table table : TABLES) {
       String sql =
@@ -129,16 +142,8 @@ public final class ActorDataTransfer {
   private static void copy(Table table, Set<String> actors, Connection from, Connection to)
       throws SQLException {
     List<String> columns = table.columns();
-    String select =
-        """
-        SELECT %s FROM "%s" WHERE "persistence_id" = ? AND "sequence_number" > ? AND %s
-        ORDER BY "persistence_id", "sequence_number" LIMIT ?"""
-            .formatted(table.columnList(), table.name(), table.condition());
-    String add =
-        "INSERT INTO \"%s\" (%s) VALUES (?%s)"
-            .formatted(table.name(), table.columnList(), ", ?".repeat(columns.size() - 1));
-    try (PreparedStatement query = from.prepareStatement(select);
-        PreparedStatement insert = to.prepareStatement(add)) {
+    try (PreparedStatement query = from.prepareStatement(table.select());
+        PreparedStatement insert = to.prepareStatement(table.insert())) {
       for (String actor : actors) {
         long last = -1;
         int count;
