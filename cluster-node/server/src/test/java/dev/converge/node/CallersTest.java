@@ -65,7 +65,7 @@ class CallersTest {
         new SecuredCluster(
             folder,
             "converge.security.jwt { device-lifetime = 365d, unrestricted = [operate] }",
-            "");
+            "converge.security.jwt.unrestricted = [operate]");
   }
 
   @AfterAll
