@@ -166,6 +166,13 @@ final class Disk {
     }
   }
 
+  /** Writes only what has been flushed. */
+  void writeFlushedTo(Path folder) throws IOException {
+    for (Map.Entry<String, File> each : storedNames.entrySet()) {
+      write(each.getValue().stored, folder.resolve(each.getKey()));
+    }
+  }
+
   /** Writes the files as a power loss may leave them. */
   void writeSomeTo(Path folder, Random random) throws IOException {
     Map<String, File> left = new TreeMap<>(storedNames);
