@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -114,7 +115,7 @@ public final class CommitWitness {
     Path next = file.resolveSibling(UUID.randomUUID() + ".tmp");
     try {
       if (written.isEmpty() || isFailing) {
-        PrivateFiles.directory(next.getParent());
+        PrivateFiles.directory(Objects.requireNonNull(next.getParent()));
       }
       try {
         Files.writeString(PrivateFiles.file(next), line + "\n", US_ASCII);

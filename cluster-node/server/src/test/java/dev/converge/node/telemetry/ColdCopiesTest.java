@@ -7,6 +7,7 @@ import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
+import dev.converge.node.region.TestPostgres;
 import dev.converge.node.testing.Modes;
 import dev.converge.node.testing.Requests;
 import dev.converge.telemetry.TelemetryType;
@@ -83,8 +84,13 @@ class ColdCopiesTest {
     return seen;
   }
 
-  private ClockedCluster cluster(int size) {
-    return new ClockedCluster(folder, size, clock, () -> DatabaseConfig.DEFAULT);
+  private static DatabaseConfig postgres() {
+    return new DatabaseConfig(
+        DatabaseConfig.Kind.POSTGRESQL,
+        TestPostgres.newDatabase(),
+        "postgres",
+        "",
+        DatabaseConfig.Durability.POWER);
   }
 
   private static HttpResponse<String> query(ClockedCluster cluster, int node) {
@@ -115,7 +121,8 @@ class ColdCopiesTest {
 
   @Test
   void aBackupAndAJoinBringCompactedReadings() throws Exception {
-    try (ClockedCluster cluster = cluster(2)) {
+    try (ClockedCluster cluster =
+        new ClockedCluster(folder, 2, clock, () -> DatabaseConfig.DEFAULT)) {
       cluster.start(TYPES, 0, 1);
       for (int n = 1; n <= READINGS; n++) {
         cluster.write(0, ENTITY, Segments.range(n, n).command()).expect(200);
@@ -153,15 +160,16 @@ class ColdCopiesTest {
   }
 
   @Test
-  void formatVersion4StaysReadable() throws Exception {
+  void formatVersion4FromSqliteIsRestoredToPostgresqlAndBackedUpAgain() throws Exception {
     Path backup = folder.resolve("form-4.backup");
     try (InputStream in =
         getClass().getResourceAsStream("/dev/converge/node/backup/form-4.backup")) {
       Files.copy(in, backup);
     }
     clock.advance(Duration.ofDays(100)); // past the time of the backup
-    try (ClockedCluster cluster = cluster(1)) {
+    try (ClockedCluster cluster = new ClockedCluster(folder, 1, clock, ColdCopiesTest::postgres)) {
       cluster.restore(backup, TYPES);
+      cluster.backUpAndRestore(0, TYPES);
       assertRestored(cluster);
     }
   }
