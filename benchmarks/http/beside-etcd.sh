@@ -31,7 +31,7 @@ echo '| | connections | a second | p50 / p99 | CPU µs each, all three |'
 echo '| --- | --- | --- | --- | --- |'
 start_etcd
 
-start_converge default
+CONVERGE_JAVA_OPTS="${CONVERGE_JAVA_OPTS:-} -Dconverge.database.durability=process" start_converge unflushed
 rows "$commands" '' "$warm"
 etcd_rows
 create_keys
@@ -41,7 +41,7 @@ rows 'GET of 100,000 keys' '' $((warm / 12))
 kill $supervisor
 wait $supervisor || true
 
-CONVERGE_JAVA_OPTS="${CONVERGE_JAVA_OPTS:-} -Dconverge.database.durability=power" start_converge durable
+start_converge durable
 rows 'commands, write=majority' ', durability = power' "$warm"
 etcd_rows
 create_keys

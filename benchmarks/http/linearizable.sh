@@ -55,7 +55,7 @@ one_entity() { # NODES
 }
 
 start_etcd
-CONVERGE_JAVA_OPTS="${CONVERGE_JAVA_OPTS:-} -Dconverge.database.durability=power -Dconverge.documents.stock.resolver=linearizable" \
+CONVERGE_JAVA_OPTS="${CONVERGE_JAVA_OPTS:-} -Dconverge.documents.stock.resolver=linearizable" \
   start_converge linearizable
 create
 echo '| | connections | a second | p50 / p99 | CPU µs each, all three |'

@@ -47,7 +47,6 @@ class MissingLibraryTest {
           security.tls { certificate = a.crt, key = a.key, authorities = ca.crt } | org.bouncycastle:bcpkix-jdk18on
           security.jwt { issuer = "http://UNUSED", audience = shop } | com.nimbusds:nimbus-jose-jwt
           edge.mqtt.url = "mqtt://UNUSED" | dev.converge:converge-node-mqtt
-          access.counter.readers = "[id]" | dev.converge:converge-node-access
           documents.job.schema { type = object } | dev.converge:converge-node-access
           database { kind = postgresql, url = "jdbc:postgresql://UNUSED/a", user = a }, region { name = eu, shared-dir = . } | dev.converge:converge-sharding
           http.http2 = on | io.netty:netty-codec-http2
@@ -60,6 +59,16 @@ class MissingLibraryTest {
     assertThatThrownBy(() -> node.start().close())
         .isInstanceOf(StartupException.class)
         .hasMessageContaining(artifact);
+  }
+
+  @Test
+  void accessRulesFailTheStart(@TempDir Path directory) throws Exception {
+    // With HTTP they would need an issuer, whose library is missing too.
+    NodeBuilder node = node(directory, "access.counter.readers = \"[id]\"").withoutHttp();
+
+    assertThatThrownBy(() -> node.start().close())
+        .isInstanceOf(StartupException.class)
+        .hasMessageContaining("dev.converge:converge-node-access");
   }
 
   @Test

@@ -13,8 +13,6 @@ import dev.converge.node.lifecycle.TestClock;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.RunOptions;
-import dev.converge.pekko.WriteLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +66,7 @@ class ClaimSamplesTest {
     CompletionStage<Boolean> hasWon =
         node.entities()
             .get(ClaimType.TYPE, "name/" + name)
-            .run(ClaimType.take(owner), RunOptions.DEFAULT.withLevel(WriteLevel.finality()))
+            .run(ClaimType.take(owner))
             .thenApply(answer -> owner.equals(answer.state().owner()));
     return hasWon.toCompletableFuture().join();
   }
