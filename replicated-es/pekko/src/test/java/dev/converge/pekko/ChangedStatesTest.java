@@ -152,7 +152,7 @@ class ChangedStatesTest {
         deploy(
             cluster,
             node,
-            new EntityType<>(FIRST.name(), FIRST.events(), FIRST.factory()::apply)
+            new EntityType<>(FIRST.name(), FIRST.events(), id -> FIRST.factory().apply(id))
                 .withStates(FIRST.states()));
     assertThat(compact(node)).isZero();
 
