@@ -22,16 +22,16 @@ export function SignOut({ forget }: { forget?: (user: string) => void }) {
     forget?.(user);
     location.replace('/');
   }, [isSignedOut, user, forget]);
-  const signOut = (ifSent: boolean) =>
+  const signOut = (discardUnsent: boolean) =>
     attempt(() =>
-      client.signOut({ ifSent }).catch((error: CodedError) => {
+      client.signOut({ discardUnsent }).catch((error: CodedError) => {
         if (error.code !== 'unsent') throw error;
         setAsking(true);
       }),
     );
   return (
     <>
-      <button type="button" className="sign-out" aria-label="Sign out" onClick={() => signOut(true)}>
+      <button type="button" className="sign-out" aria-label="Sign out" onClick={() => signOut(false)}>
         <Icon name="leave" />
         <span>Sign out</span>
       </button>
@@ -43,7 +43,7 @@ export function SignOut({ forget }: { forget?: (user: string) => void }) {
               <button type="button" onClick={() => setAsking(false)}>
                 Stay signed in
               </button>
-              <button type="button" onClick={() => signOut(false)}>
+              <button type="button" onClick={() => signOut(true)}>
                 Discard and sign out
               </button>
             </div>

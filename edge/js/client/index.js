@@ -414,19 +414,19 @@ export class EdgeClient {
   }
 
   /**
-   * Deletes the database, and closes and empties the clients in all tabs. Returns the writes that had not reached the
-   * status `safe` and may be lost, and one with the command `~file` for each unsent file whose reference had. If
-   * `ifSent` is set and the result would not be empty, rejects with `unsent` and deletes nothing.
-   * @param {{ ifSent?: boolean }} options @returns {Promise<Write[]>}
+   * Deletes the database, and closes and empties the clients in all tabs. While a write has not reached the status
+   * `safe`, or a file is unsent, rejects with `unsent` and deletes nothing. `discardUnsent` gives those up, and returns
+   * the writes, and one with the command `~file` for each unsent file whose reference was safe.
+   * @param {{ discardUnsent?: boolean }} options @returns {Promise<Write[]>}
    */
-  async signOut({ ifSent, ...others } = {}) {
+  async signOut({ discardUnsent = false, ...others } = {}) {
     const tab = this.#tab;
     demandNoMore(others);
     await Promise.allSettled([tab.writer.saved]);
     tab.closed.signal.throwIfAborted();
     const files = await this.uploads();
-    demand(!(ifSent && files.length), 'files are unsent; sync, or call dropUpload first', 'unsent', Error);
-    const unsent = await tab.store.wipe(!ifSent).catch((error) => Promise.reject(storageFailure(error)));
+    demand(discardUnsent || !files.length, 'files are unsent; sync first, or pass discardUnsent', 'unsent', Error);
+    const unsent = await tab.store.wipe(discardUnsent).catch((error) => Promise.reject(storageFailure(error)));
     tab.signedOut();
     await tab.store.whenClosed;
     for (const { type, id, hash } of files) {

@@ -21,7 +21,12 @@ export function claimed(head, device, owner) {
 /** Refuses to wipe writes that only this device may have, and returns them. @param {Write[]} writes @param {boolean} force */
 export function unsentOf(writes, force) {
   const unsent = writes.filter(({ status }) => status !== 'safe');
-  demand(force || !unsent.length, `${unsent.length} writes are unsent; sync or drop them first`, 'unsent', Error);
+  demand(
+    force || !unsent.length,
+    `${unsent.length} writes are unsent; sync first, or pass discardUnsent`,
+    'unsent',
+    Error,
+  );
   return unsent;
 }
 

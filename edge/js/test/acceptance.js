@@ -193,7 +193,10 @@ for (const transport of TRANSPORTS) {
       await eve.close();
       const max = await open({ store, token: JWT_OF_MAX });
       await assert.rejects(max.verdict(write), { code: 'wrong-user' });
-      assert.deepEqual([max.status.phase, max.status.user, (await max.signOut()).length], ['stopped', 'eve', 1]);
+      assert.deepEqual(
+        [max.status.phase, max.status.user, (await max.signOut({ discardUnsent: true })).length],
+        ['stopped', 'eve', 1],
+      );
       assert.notDeepEqual(await fieldsAtNode(at), { n: 1 });
     });
 

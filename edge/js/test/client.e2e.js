@@ -180,10 +180,10 @@ test('a sign-out reports the unsent writes of all tabs, closes them, and deletes
   await second.client.evaluate((it) => it.document('profile', 'p').patch({ name: 'Ada' }));
   await assert.rejects(openClient(profile, NODE, { user: 'bob' }), /belongs to 'ada'/);
   await assert.rejects(
-    first.client.evaluate((it) => it.signOut({ ifSent: true })),
+    first.client.evaluate((it) => it.signOut()),
     /1 writes are unsent/,
   );
-  const unsent = await first.client.evaluate((it) => it.signOut());
+  const unsent = await first.client.evaluate((it) => it.signOut({ discardUnsent: true }));
   assert.deepEqual(unsent[0]?.command.fields, { name: 'Ada' });
   await eventually(() => second.client.evaluate((it) => it.status.code), 'closed');
   await eventually(() => first.page.evaluate(() => indexedDB.databases()), []);

@@ -214,9 +214,9 @@ test('a database belongs to one user, until a sign-out that reports unsent write
   await first.close();
   await assert.rejects(open({ store, user: 'bob' }), { code: 'wrong-user' });
   const ada = await open({ store, user: 'ada' });
-  await assert.rejects(ada.signOut({ ifSent: true }), { code: 'unsent' });
+  await assert.rejects(ada.signOut(), { code: 'unsent' });
   assert.deepEqual(
-    (await ada.signOut()).map(({ command }) => command.fields),
+    (await ada.signOut({ discardUnsent: true })).map(({ command }) => command.fields),
     [{ n: 1 }],
   );
   assert.throws(() => ada.document('job', 'a').delete(), { code: 'closed' });

@@ -65,7 +65,7 @@ test('a sign-out empties the editor and removes the cursors of others', async (t
   await shows(other, 'secret');
   other.dispatch({ selection: { anchor: 2 } });
   await eventually(() => view.dom.textContent?.includes('bob'), true);
-  await ada.signOut();
+  await ada.signOut({ discardUnsent: true });
   await shows(view, '');
   await eventually(() => view.dom.textContent?.includes('bob'), false);
 });

@@ -76,7 +76,7 @@ test('a file over the quota stays on the device until it is detached', async (t)
   assert.equal(events.at(-1)?.code, 'quota-exceeded');
   assert.match(String(events.at(-1)?.error), /converge\.files\.entity-quota/);
   assert.equal((await profile.file(ref)).size, 1_100_000);
-  await assert.rejects(client.signOut({ ifSent: true }), { code: 'unsent' });
+  await assert.rejects(client.signOut(), { code: 'unsent' });
   await assert.rejects((await openDevice(t)).client.document('profile', id).file(ref), { code: 'file-missing' });
 
   await profile.detach('photos', ref);
@@ -99,7 +99,7 @@ test('an upload that cannot finish is listed, can be dropped, and is reported by
 
   await client.dropUpload(upload);
   await reaches('dropped');
-  const lost = (await client.signOut()).map(({ type, id, command }) => ({ type, id, command }));
+  const lost = (await client.signOut({ discardUnsent: true })).map(({ type, id, command }) => ({ type, id, command }));
   assert.deepEqual(lost, [{ type: 'profile', id, command: { command: '~file', $file: second.$file } }]);
 });
 

@@ -484,7 +484,7 @@ test('a sign-out of the hub empties its terminals, also one that was disconnecte
   await till.document('profile', 'a').write(increment('n'));
   const other = await closing(t, openTerminal(origin));
   link.cut();
-  await client.signOut();
+  await client.signOut({ discardUnsent: true });
   Object.assign(link, { target: (await closing(t, startHub(new MemoryStore()))).origin, isDown: false });
   for (const it of [other, till])
     await eventually(() => [countAt(it), it.queue(), it.status.isSignedOut], [undefined, [], true]);

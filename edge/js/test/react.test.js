@@ -215,7 +215,7 @@ for (const lazy of [[], ['job']])
       }),
     );
     for (const { now } of screens) await eventually(now, [3, 'secret', true, 'ready', undefined]);
-    await first.signOut();
+    await first.signOut({ discardUnsent: true });
     for (const { now } of screens) await eventually(now, [0, undefined, false, 'failed', true]);
     assert.equal(second.status.code, 'closed');
   });

@@ -85,8 +85,8 @@ test('another user is refused, and a sign-out leaves nothing in the file', async
   assert.ok(readFileSync(file).includes('a secret'));
 
   const again = await open(t, file, { user: 'ada' });
-  await assert.rejects(again.signOut({ ifSent: true }), { code: 'unsent' });
-  assert.equal((await again.signOut()).length, 2);
+  await assert.rejects(again.signOut(), { code: 'unsent' });
+  assert.equal((await again.signOut({ discardUnsent: true })).length, 2);
   assert.ok(!readFileSync(file).includes('a secret'));
   const bob = await open(t, file, { user: 'bob' });
   assert.deepEqual([bob.queue(), bob.device === ada.device], [[], false]);

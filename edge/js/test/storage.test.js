@@ -98,7 +98,7 @@ test('tabs of a memory device share their data and one leader, and close at a si
   assert.deepEqual([second.status.isLeader, second.device], [false, first.device]);
   await first.close();
   await until(() => second.status.isLeader);
-  assert.equal((await third.signOut()).length, 1);
+  assert.equal((await third.signOut({ discardUnsent: true })).length, 1);
   assert.equal(second.status.code, 'closed');
 });
 

@@ -138,7 +138,7 @@ class SharingTest {
     }
     try (EdgeClient offline = EdgeClient.open(config.credential("expired"))) {
       assertThat(offline.groups()).isEqualTo(invited);
-      offline.signOut();
+      offline.signOutDiscardingUnsent();
       assertThat(offline.groups()).isEmpty();
     }
   }

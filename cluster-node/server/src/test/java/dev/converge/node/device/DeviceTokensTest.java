@@ -189,7 +189,9 @@ class DeviceTokensTest {
       phone.document("job", "of-ada").patch(Map.of("title", "a private note of Ada"));
     }
     try (EdgeClient phone = stoppedWith(jwt("bob", "job"))) {
-      assertThat(phone.signOut()).extracting(QueuedWrite::id).containsExactly("of-ada");
+      assertThat(phone.signOutDiscardingUnsent())
+          .extracting(QueuedWrite::id)
+          .containsExactly("of-ada");
       assertThat(phone.queue().all()).isEmpty();
     }
     assertThat(folder).isEmptyDirectory();
@@ -206,7 +208,7 @@ class DeviceTokensTest {
   void aNewSubscriptionGetsTheNewestToken(boolean isHttpOnly) throws Exception {
     try (EdgeClient van = EdgeClient.open(device().credential("token-of-van"))) {
       assertApplied(van.document("job", "c/1").patch(FIELDS));
-      van.signOut();
+      van.signOutDiscardingUnsent();
     }
     token.set(jwt("ada", "job:b/"));
     try (EdgeClient device = EdgeClient.open(isHttpOnly ? device().httpOnly() : device())) {

@@ -9,6 +9,7 @@ import dev.converge.edge.client.core.Input;
 import dev.converge.edge.client.core.NetworkQuality;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Phase;
+import dev.converge.edge.client.core.SyncError;
 import dev.converge.edge.client.core.value.DeviceIdentity;
 import dev.converge.edge.client.shell.BearerToken;
 import dev.converge.edge.client.shell.Transport;
@@ -671,33 +672,63 @@ public final class EdgeClient implements AutoCloseable {
 
   /**
    * Closes the client and deletes its data, including telemetry, so that another user can use the
-   * directory. Call {@link #sync} and {@link EdgeQueue#unsent} first to check which writes would be
-   * lost.
+   * directory. Close an {@code EdgeTelemetry} first, and sign out with a plain client.
    *
-   * @return the writes that a majority of nodes had not acknowledged, and one with the command
-   *     {@code ~file} for each {@linkplain #uploads unsent file} whose reference it had
+   * @throws EdgeException with the code {@code unsent} if a majority of nodes lacks a {@linkplain
+   *     EdgeQueue#unsent write}, a {@linkplain #uploads file} or a reading; then nothing is
+   *     deleted, and the client stays open
    * @throws IllegalStateException if the client is closed
    * @throws StoreException if a file cannot be deleted
    */
-  public List<QueuedWrite> signOut() {
-    loop.requireOpen();
-    List<QueuedWrite> unsent = new ArrayList<>();
-    loop.close(
-        () -> {
-          List<FileUpload> files = uploads();
-          failFutures();
-          unsent.addAll(queue().unsent());
-          for (FileUpload file : files) {
-            if (unsent.stream().noneMatch(write -> write.references(file))) {
-              unsent.add(QueuedWrite.of(file, Instant.ofEpochMilli(loop.now().wall())));
-            }
-          }
-        });
+  public void signOut() {
+    var unused = signOut(false);
+  }
+
+  /**
+   * Works like {@link #signOut}, but also deletes the writes, files and readings that only this
+   * device may have.
+   *
+   * @return the writes that a majority of nodes had not acknowledged, and one with the command
+   *     {@code ~file} for each {@linkplain #uploads unsent file} whose reference it had
+   */
+  public List<QueuedWrite> signOutDiscardingUnsent() {
+    return signOut(true);
+  }
+
+  private List<QueuedWrite> signOut(boolean discards) {
+    List<QueuedWrite> unsent;
+    // One lock for the check and the closing, so that a concurrent write is counted or refused.
+    synchronized (loop) {
+      loop.requireOpen();
+      unsent = new ArrayList<>(queue().unsent());
+      List<FileUpload> files = uploads();
+      if (!discards) {
+        requireSent(unsent.size(), files.size());
+      }
+      for (FileUpload file : files) {
+        if (unsent.stream().noneMatch(write -> write.references(file))) {
+          unsent.add(QueuedWrite.of(file, Instant.ofEpochMilli(loop.now().wall())));
+        }
+      }
+      loop.closeStore(this::failFutures);
+    }
+    close();
     loop.forget();
     if (folder != null) {
       DeviceFolder.wipe(folder);
     }
     return unsent;
+  }
+
+  private void requireSent(int writeCount, int fileCount) {
+    boolean hasReadings = folder != null && DeviceFolder.hasUndeliveredReadings(folder);
+    if (writeCount > 0 || fileCount > 0 || hasReadings) {
+      throw new EdgeException(
+          SyncError.UNSENT,
+          (writeCount + " writes and " + fileCount + " files are unsent")
+              + (hasReadings ? ", and telemetry readings wait for EdgeTelemetry.flush()" : "")
+              + "; sync or drop them first, or call signOutDiscardingUnsent()");
+    }
   }
 
   /**

@@ -365,16 +365,19 @@ final class Loop implements Transport.Listener {
     if (tokenWatch != null) {
       tokenWatch.close();
     }
-    synchronized (this) {
-      if (!isClosed) {
-        try {
-          last.run();
-          scrub();
-        } finally {
-          isClosed = true;
-          timer.shutdownNow();
-          store.close();
-        }
+    closeStore(last);
+  }
+
+  /** The part of {@link #close} that may be called under the lock. */
+  synchronized void closeStore(Runnable last) {
+    if (!isClosed) {
+      try {
+        last.run();
+        scrub();
+      } finally {
+        isClosed = true;
+        timer.shutdownNow();
+        store.close();
       }
     }
   }

@@ -171,7 +171,7 @@ class AttachmentsTest {
           List.of(EntityState.erased("job", "erased", NodeStates.token(2), 2, "asked"));
       phone.sync().join();
       await(() -> copies().size() == 1);
-      phone.signOut();
+      phone.signOutDiscardingUnsent();
       assertThat(folder.resolve("attachments")).doesNotExist();
     }
   }

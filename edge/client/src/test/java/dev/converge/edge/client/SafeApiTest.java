@@ -368,6 +368,41 @@ class SafeApiTest {
     }
   }
 
+  private static void assertKeeps(EdgeClient phone, String part) {
+    assertThatThrownBy(phone::signOut)
+        .isInstanceOfSatisfying(
+            EdgeException.class, refusal -> assertThat(refusal.code()).isEqualTo("unsent"))
+        .hasMessageContaining(part);
+  }
+
+  @Test
+  void a_sign_out_is_refused_until_a_majority_has_the_writes() {
+    try (EdgeClient phone = offline(config())) {
+      phone.document("note", "n").patch(TEA);
+      assertKeeps(phone, "1 writes and 0 files are unsent");
+    }
+    try (EdgeClient phone = open()) {
+      phone.sync().join();
+      assertKeeps(phone, "signOutDiscardingUnsent()");
+      gateway.safe = List.of(gateway.taken.get(0).name());
+      phone.sync().join();
+      phone.signOut();
+    }
+    assertThat(folder.resolve("edge.db")).doesNotExist();
+  }
+
+  @Test
+  void a_sign_out_is_refused_while_readings_are_undelivered() {
+    try (var sensor = EdgeTelemetry.open(config(), TelemetryOptions.DEFAULT, it -> offline(it))) {
+      sensor.append("t", TEA);
+      assertKeeps(sensor.client(), "telemetry readings");
+      var unused = sensor.flush();
+    }
+    try (EdgeClient phone = offline(config())) {
+      assertKeeps(phone, "telemetry readings");
+    }
+  }
+
   @Test
   void a_sign_out_deletes_the_files_of_the_device_and_no_others() throws Exception {
     try (var sensor =
@@ -384,7 +419,7 @@ class SafeApiTest {
     }
     Files.writeString(folder.resolve("edge.db.damaged-1"), "old data");
     Files.writeString(folder.resolve("telemetry/open.log." + new UUID(1, 1) + ".damaged"), "old");
-    open().signOut();
+    open().signOutDiscardingUnsent();
     try (Stream<Path> left = Files.walk(folder)) {
       assertThat(
               left.filter(Files::isRegularFile)

@@ -2,6 +2,7 @@ package dev.converge.edge.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
@@ -105,9 +106,10 @@ class UnsentFilesTest {
       gateway.safe = gateway.taken.stream().map(WriteItem::name).toList();
       phone.sync().join();
       phone.pause();
+      assertThatThrownBy(phone::signOut).hasMessageContaining("0 writes and 1 files are unsent");
       phone.document("job", "b").attach("photos", PHOTO, "image/png");
 
-      List<QueuedWrite> lost = phone.signOut();
+      List<QueuedWrite> lost = phone.signOutDiscardingUnsent();
       assertThat(lost)
           .extracting(write -> write.id() + " " + write.command().path("command").asText())
           .containsExactly("b edit", "a ~file");

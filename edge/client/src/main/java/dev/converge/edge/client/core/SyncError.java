@@ -44,6 +44,9 @@ public record SyncError(String code, String message) {
   /** The client is closed. */
   public static final String CLOSED = "closed";
 
+  /** A sign-out would delete data that only this device may have. */
+  public static final String UNSENT = "unsent";
+
   /** An operator has erased the entity. */
   public static final String ERASED = "erased";
 

@@ -1,8 +1,14 @@
 package dev.converge.edge.client.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.converge.pekko.platform.DurableFiles;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Arrays;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The files of a device within its folder, which may hold others of the application too. */
 public final class DeviceFolder {
@@ -13,7 +19,34 @@ public final class DeviceFolder {
       "(\\d{16,}\\.segment|open\\.log|snapshot|delivered|key-check|deleted(\\.1)?\\.jsonl)"
           + "(\\.[0-9a-f-]{36}\\.damaged|\\.part)*";
 
+  private static final Pattern SEGMENT = Pattern.compile("(\\d{16})\\.segment");
+  private static final Pattern DELIVERED = Pattern.compile("\"sequence\":(\\d{1,18})");
+
   private DeviceFolder() {}
+
+  /** Returns whether the telemetry log has readings that are not known to be delivered. */
+  public static boolean hasUndeliveredReadings(File folder) {
+    File telemetry = new File(folder, "telemetry");
+    // First, because readings move from here to a segment.
+    if (new File(telemetry, "open.log").length() > 0) {
+      return true;
+    }
+    long delivered = delivered(new File(telemetry, "delivered"));
+    String[] names = telemetry.list();
+    return names != null
+        && Arrays.stream(names)
+            .map(SEGMENT::matcher)
+            .anyMatch(name -> name.matches() && Long.parseLong(name.group(1)) > delivered);
+  }
+
+  private static long delivered(File file) {
+    try {
+      Matcher mark = DELIVERED.matcher(new String(Files.readAllBytes(file.toPath()), UTF_8));
+      return mark.find() ? Long.parseLong(mark.group(1)) : 0;
+    } catch (IOException e) {
+      return 0; // the file does not exist until the first delivery
+    }
+  }
 
   /**
    * Deletes the files of a device that is closed, and no others. Follows no symbolic link.
