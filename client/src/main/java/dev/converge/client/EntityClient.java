@@ -254,11 +254,23 @@ public final class EntityClient {
   /**
    * Returns the number of index entries that match a query {@link Find#by} an index, regardless of
    * its limit and cursor. An entity has one entry for each element of an indexed array. Fails like
-   * {@link #find}.
+   * {@link #find}, and with an {@link IllegalStateException} if the index {@linkplain
+   * EntityPage#unreadable omits entities}; {@link #aggregate} counts the others.
    */
   public CompletionStage<Long> count(Find query) {
     return Later.map(
-        send(path(), query.counting()), answer -> answer.body().path("count").asLong());
+        send(path(), query.counting()),
+        answer -> {
+          long count = answer.body().path("count").asLong();
+          long unreadable = answer.body().path("unreadable").asLong();
+          if (unreadable > 0) {
+            throw new IllegalStateException(
+                ("the count of " + count + " may be too low, because the index omits ")
+                    + (unreadable + " unreadable entities of type '" + type + "'; to find them,")
+                    + " search the node's log for 'is omitted from'");
+          }
+          return count;
+        });
   }
 
   /**

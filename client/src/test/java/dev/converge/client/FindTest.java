@@ -90,6 +90,14 @@ class FindTest {
   }
 
   @Test
+  void aCountFailsIfTheIndexOmitsEntities() {
+    first.script = responds(200, "{'count':7,'unreadable':2}");
+    assertThatThrownBy(() -> join(orders.count(Find.by("i"))))
+        .hasCauseInstanceOf(IllegalStateException.class)
+        .hasMessageContainingAll("count of 7", "2 unreadable entities of type 'order'");
+  }
+
+  @Test
   void aQueryWaitsForTheSessionUnlessItIsLocal() {
     first.script = responds(200, "{'state':{}}", "Converge-Context", "token");
     join(orders.run("o1", Command.of("place")));
