@@ -202,7 +202,7 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
 
   /**
    * Returns the delta that transfers rights from one replica to another. The caller must be writing
-   * as {@code from}.
+   * as {@code from}. The store refuses the update unless {@code to} is a member of the replica set.
    *
    * @throws IllegalArgumentException if {@code by} is not positive, or the replicas are the same
    * @throws NoRightsException if {@code from} has insufficient rights

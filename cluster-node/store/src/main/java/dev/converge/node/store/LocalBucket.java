@@ -22,7 +22,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -243,7 +245,7 @@ public final class LocalBucket {
   /** Applies a write that may use more memory. */
   public <V extends CausalCrdt<V>> Step update(
       Key<V> key, Mutation<V> mutation, Writer writer, boolean isAwaited) {
-    return update(key, mutation, writer, isAwaited, true);
+    return update(key, mutation, writer, isAwaited, true, Optional::empty);
   }
 
   /**
@@ -251,11 +253,18 @@ public final class LocalBucket {
    *
    * @param isAwaited whether the caller sends the delta to the peers itself
    * @param mayGrow whether the write may use more memory
+   * @param otherMembers the other members of the replica set; empty while there is no set
+   * @throws NoRightsException if it transfers rights to a node that is not a member
    * @throws KeyTypeMismatchException if the key's visible value has another type
    * @throws StoreLimitException if the value would become too large, or may not grow
    */
   public <V extends CausalCrdt<V>> Step update(
-      Key<V> key, Mutation<V> mutation, Writer writer, boolean isAwaited, boolean mayGrow) {
+      Key<V> key,
+      Mutation<V> mutation,
+      Writer writer,
+      boolean isAwaited,
+      boolean mayGrow,
+      Supplier<Optional<Set<String>>> otherMembers) {
     synchronized (this) {
       ORMap<String, Variant> before =
           Buckets.widened(
@@ -268,6 +277,9 @@ public final class LocalBucket {
       }
       Edit<V> edit = new Edit<>(key.name(), mutation, writer);
       Variant change = present.update(writer.replica(), key.type().causal(), edit);
+      if (key.type().equals(StoreType.BOUNDEDCOUNTER) || key.type().equals(StoreType.ORMAP)) {
+        Transfers.requireMembers(was, change.causal().store(), otherMembers);
+      }
       ORMap<String, Variant> delta =
           Buckets.TYPE.restoreUnchecked(
               Causal.nested(before.causal(), key.name(), change.causal()));

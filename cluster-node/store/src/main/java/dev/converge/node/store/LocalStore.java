@@ -182,7 +182,8 @@ public final class LocalStore {
     }
     boolean mayGrow = !isFull.getAsBoolean();
     return change(
-        Buckets.of(key.name()), bucket -> bucket.update(key, mutation, writer, isAwaited, mayGrow));
+        Buckets.of(key.name()),
+        bucket -> bucket.update(key, mutation, writer, isAwaited, mayGrow, peerTracker::members));
   }
 
   public LocalBucket.Step remove(String key, Writer writer, boolean isAwaited) {

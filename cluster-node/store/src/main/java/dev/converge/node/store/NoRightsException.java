@@ -4,8 +4,9 @@ import dev.converge.crdt.clock.ReplicaId;
 import java.math.BigInteger;
 
 /**
- * A node tried to decrement or transfer more of a bounded counter than it has rights to. Nothing
- * was changed. Use a smaller amount, or request a transfer from a node that has rights.
+ * A node tried to decrement or transfer more of a bounded counter than it has rights to, or to
+ * transfer rights to a node that is not a member. Nothing was changed. Use a smaller amount, or
+ * request a transfer from a node that has rights.
  */
 public final class NoRightsException extends StoreException {
   private static final long serialVersionUID = 1L;
@@ -34,7 +35,7 @@ public final class NoRightsException extends StoreException {
     this.rights = rights;
   }
 
-  /** Creates the refusal of a takeover, for which both amounts are 0. */
+  /** Creates the refusal of a takeover or a receiver, for which both amounts are 0. */
   NoRightsException(String message) {
     this(message, BigInteger.ZERO, BigInteger.ZERO);
   }
