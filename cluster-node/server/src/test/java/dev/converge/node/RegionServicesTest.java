@@ -307,7 +307,7 @@ class RegionServicesTest {
     Path content = Files.write(folder.resolve("remote"), photo.bytes());
     new DirectoryStore(regions.us.sharedDir().resolve("files")).put(photo.key(), content);
 
-    byte[] backup = get(eu.http(3 - eu.hostOf(0)), OPERATOR, "/v1/backup?complete=true");
+    byte[] backup = get(eu.http(3 - eu.hostOf(0)), OPERATOR, "/v1/backup");
 
     List<String> blocks = new ArrayList<>();
     try (BackupReader reader = new BackupReader(new ByteArrayInputStream(backup))) {

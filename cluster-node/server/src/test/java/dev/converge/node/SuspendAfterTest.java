@@ -297,7 +297,7 @@ class SuspendAfterTest {
     place(2, "isolated" + round);
     cluster.write(2, "counter/c", json("{'command':'increment'}")).expect(200);
     awaitSuspension();
-    cluster.get(2, "/v1/backup?complete=true&timeout=1s").expect(503);
+    cluster.get(2, "/v1/backup?timeout=1s").expect(503);
     place(0, "connected" + round);
     awaitConfirmations(1, (2 * round - 1) * ORDERS);
     assertThat(cluster.read(0, "counter/c").expect(503).body().path("detail").asText())

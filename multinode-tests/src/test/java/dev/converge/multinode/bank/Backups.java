@@ -35,13 +35,13 @@ final class Backups {
   }
 
   /**
-   * Takes a backup.
+   * Takes a backup of what the node has, also while it catches up.
    *
    * @param until a time before some of its transfers, to which it is restored as well
    */
   Path take(String node, @Nullable Instant until) {
     Path file = folder.resolve(taken.size() + ".backup");
-    try (InputStream in = URI.create(node + "/v1/backup").toURL().openStream()) {
+    try (InputStream in = URI.create(node + "/v1/backup?complete=false").toURL().openStream()) {
       Files.copy(in, file);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

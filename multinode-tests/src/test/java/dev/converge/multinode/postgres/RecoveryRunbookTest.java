@@ -277,7 +277,9 @@ class RecoveryRunbookTest {
       assertThat(eu.http(1).get("/v1/data/any").status()).isEqualTo(503);
       assertServesNoEntities(eu);
       assertThat(operate(eu, "rejoin").text()).contains("no other member is reachable", "--force");
-      assertThat(operate(eu, "backup --out", folder.resolve("eu.backup")).code()).isZero();
+      assertThat(
+              operate(eu, "backup --possibly-incomplete --out", folder.resolve("eu.backup")).code())
+          .isZero();
       Output retired = operate(eu, "retire us --force");
 
       assertThat(retired.code()).as(retired.text()).isZero();

@@ -106,7 +106,7 @@ public final class RemoteFiles {
               + key
               + " from "
               + String.join(", ", failures)
-              + "; retry, or take the backup without --complete");
+              + "; retry, or take the backup with --possibly-incomplete (complete=false)");
     }
   }
 

@@ -34,6 +34,8 @@ import picocli.CommandLine.Spec;
           + " telemetry. Every node holds a full replica, so one node's backup can restore the"
           + " cluster with converge restore-from. It also contains that node's persistent actors,"
           + " which are not replicated. Only its owner can read it.",
+      "The node first catches up with its reachable peers, for up to 30 s. Among three or more"
+          + " nodes, the backup fails without a majority.",
       "Journal archives, configuration, certificates, tokens and plugins are not included. Copy"
           + " them separately."
     },
@@ -50,8 +52,14 @@ final class BackupCommand implements Callable<Integer> {
   private @Nullable Path out;
 
   @Option(
-      names = "--complete",
-      description = "Let the node catch up with its reachable peers first, for up to 30 s.")
+      names = "--possibly-incomplete",
+      description =
+          "Take only what this node has, although it may lack acknowledged writes and attachments."
+              + " For a node that cannot reach the others.")
+  private boolean possiblyIncomplete;
+
+  /** States the default, as scheduled jobs do. */
+  @Option(names = "--complete", hidden = true)
   private boolean complete;
 
   @Option(
@@ -138,7 +146,7 @@ final class BackupCommand implements Callable<Integer> {
 
   /** Verifies the backup while writing it, so that the summary describes the bytes in the file. */
   private BackupContents get(URI node, OutputStream copy) throws CommandFailedException {
-    String path = "/v1/backup" + (complete ? "?complete=true" : "");
+    String path = "/v1/backup?complete=" + (complete || !possiblyIncomplete);
     InputStream body;
     try {
       body = addresses.client(LIMIT).download(node, path);

@@ -78,8 +78,7 @@ class CompleteBackupOfFilesTest {
   private FileStore restoredFiles(ClockedCluster cluster) throws IOException {
     Path target = Files.createTempDirectory(folder, "restored");
     Path backup = target.resolve("backup");
-    HttpRequest request =
-        HttpRequest.newBuilder(cluster.uri(0, "/v1/backup?complete=true")).build();
+    HttpRequest request = HttpRequest.newBuilder(cluster.uri(0, "/v1/backup")).build();
     assertThat(HTTP.sendAsync(request, BodyHandlers.ofFile(backup)).join().statusCode())
         .isEqualTo(200);
     FileImport files = new FileImport(target);

@@ -71,7 +71,7 @@ class CompletionCommandTest {
     assertThat(complete(script, "converge sta")).isEqualTo("status");
     assertThat(complete(script, "converge rej")).isEqualTo("rejoin");
     assertThat(complete(script, "converge token cr")).isEqualTo("create");
-    assertThat(complete(script, "converge backup --comp")).isEqualTo("--complete");
+    assertThat(complete(script, "converge backup --poss")).isEqualTo("--possibly-incomplete");
     assertThat(complete(script, "converge hooks sk")).isEqualTo("skip");
     assertThat(complete(script, "converge imp")).isEqualTo("import");
     assertThat(complete(script, "converge feed --cur")).isEqualTo("--cursor-file");

@@ -132,7 +132,7 @@ class PartitionedRestoreTest {
       keptToken = increment(cluster, ACTIVE);
 
       backup = shared.resolve("four.backup");
-      run("backup", "--url", cluster.uri(0, ""), "--out", backup, "--complete").expect(0);
+      run("backup", "--url", cluster.uri(0, ""), "--out", backup).expect(0);
       lostToken = increment(cluster, ACTIVE);
       lostTokenOfEmptyPartition = increment(cluster, LOST);
     }

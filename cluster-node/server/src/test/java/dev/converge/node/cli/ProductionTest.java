@@ -96,7 +96,7 @@ class ProductionTest {
           .untilAsserted(() -> succeed("status", first, last, ca, auth));
       succeed("run", "order", "o-1", "patch", "fields.total=20", first, ca, auth);
       Path backup = folder.resolve("monday.backup");
-      succeed("backup", "--complete", "--out", backup, last, ca, auth);
+      succeed("backup", "--out", backup, last, ca, auth);
       assertThat(succeed("backup", "--check", backup)).contains("Backup is intact", "1 entit");
       assertThat(run("get", "order", "o-1", first, ca)).as("without a token").isNotZero();
 

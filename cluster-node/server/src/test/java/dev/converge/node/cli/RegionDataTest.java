@@ -110,7 +110,7 @@ class RegionDataTest {
       assertData(api, 2);
       assertThat(replicaOf(region, 1)).isEqualTo(replica);
 
-      assertThat(run(0, "backup", "--url", region.http(2), "--out", ofRegion, "--complete"))
+      assertThat(run(0, "backup", "--url", region.http(2), "--out", ofRegion))
           .contains("48 events of 24 entities in 4 partitions", "and 24 keys", "taken from eu");
       region.stop(2);
     }

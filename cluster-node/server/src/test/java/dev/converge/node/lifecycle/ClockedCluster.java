@@ -289,7 +289,7 @@ public final class ClockedCluster implements AutoCloseable {
   public Path backUp(int from) throws Exception {
     Path file = folder.resolve("cluster-" + names.addAndGet(1) + ".backup");
     Files.createDirectories(folder);
-    HttpRequest backup = request(from, "/v1/backup?complete=true").build();
+    HttpRequest backup = request(from, "/v1/backup").build();
     assertThat(HTTP.send(backup, BodyHandlers.ofFile(file)).statusCode()).isEqualTo(200);
     return file;
   }

@@ -13,6 +13,7 @@ import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.LinkSide;
 import dev.converge.pekko.replication.MembershipSide;
 import dev.converge.pekko.replication.ReplicaState;
+import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.types.WireException;
 import java.time.Duration;
@@ -374,7 +375,7 @@ public final class Replicas implements ReplicaState {
    * Completes when this node has all rows that the reachable members had at the time of the call.
    *
    * @return fails with a {@link MembershipException} if this node is not in a replica set yet, and
-   *     with a {@link java.util.concurrent.TimeoutException} after {@code limit}
+   *     with a {@link TimeoutException} after {@code limit}
    */
   public CompletionStage<Void> catchUp(Duration limit) {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -393,16 +394,24 @@ public final class Replicas implements ReplicaState {
   }
 
   /**
-   * Works like {@link #catchUp}, but where members are suspended, it needs a majority: the others
-   * may have finalized writes without this node.
+   * Works like {@link #catchUp}, but needs a majority if the others can form one without this node,
+   * because they may have acknowledged or finalized writes that it lacks.
+   *
+   * @return fails with a {@link TimeoutException}
    */
   public CompletionStage<Void> catchUpForBackup(Duration limit) {
     ReplicaSet set = set();
-    boolean mayBeSuspended =
-        set != null && set.voters().size() > 2 && !context.settings.suspendAfter().isZero();
-    return mayBeSuspended
-        ? majorityHolds(limit).thenCompose(held -> catchUp(limit))
-        : catchUp(limit);
+    CompletionStage<Void> done =
+        set != null && set.voters().size() > 2
+            ? majorityHolds(limit).thenCompose(held -> catchUp(limit))
+            : catchUp(limit);
+    return done.exceptionallyCompose(
+        error ->
+            CompletableFuture.failedFuture(
+                new TimeoutException(
+                    ("the backup could lack writes (" + Failures.cause(error).getMessage() + ")")
+                        + "; retry, back up another node, or accept that with"
+                        + " --possibly-incomplete (complete=false)")));
   }
 
   /**
@@ -417,8 +426,8 @@ public final class Replicas implements ReplicaState {
    *     waits only for these replicas. A suspended node that retires all active members founds a
    *     new replica set with its journal, as a restore does
    * @return the set without them; fails with a {@link MembershipException} if the change is not
-   *     possible, and with a {@link java.util.concurrent.TimeoutException} if it was not decided
-   *     within {@code limit}, although it may still be decided later
+   *     possible, and with a {@link TimeoutException} if it was not decided within {@code limit},
+   *     although it may still be decided later
    */
   public CompletionStage<ReplicaSet> retire(
       Collection<String> replicas, boolean force, Duration limit) {

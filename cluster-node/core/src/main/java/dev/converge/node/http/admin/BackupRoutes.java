@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves {@code GET /v1/backup}: all data of the node in the format of {@link NodeBackup}, streamed
- * as fast as the client reads. With {@code complete=true} the node first catches up with its
+ * as fast as the client reads. Unless {@code complete=false}, the node first catches up with its
  * reachable peers. A partition that is closed or still joining gives 503.
  */
 final class BackupRoutes {
@@ -69,7 +69,14 @@ final class BackupRoutes {
 
   private CompletionStage<HttpResponse> get(Call call) {
     call.onlyQuery("complete", "timeout");
-    boolean isComplete = call.query("complete", "false").equals("true");
+    boolean isComplete =
+        switch (call.query("complete", "true")) {
+          case "true" -> true;
+          case "false" -> false;
+          default ->
+              throw Problem.badParameter(
+                  "complete", "query parameter 'complete' must be true or false");
+        };
     Duration limit = call.duration("timeout", Duration.ofSeconds(30));
     if (backup.isUnderWay()) {
       throw Problem.tooMany("a backup of this node is already in progress");
