@@ -217,7 +217,7 @@ class RestoredNodeTest {
 
   @Test
   void whatIsThereIsNeverTouched() throws Exception {
-    Path config = config(0, "first", "peers = [" + peer(1) + "]");
+    Path config = config(0, "first", "");
     ConvergeNode node = start(config);
     post(0, "/v1/entities/counter/c1", "{'command': 'increment'}");
     Path file = folder.resolve("x.backup");
