@@ -111,6 +111,37 @@ class WebhooksTest {
   }
 
   @Test
+  void aStartWithoutAWebhookIsRefusedUntilItsCallsAreDeliveredOrSkipped() {
+    try (ClockedCluster cluster = cluster(1)) {
+      cluster.start(deployment(""), 0);
+      billing.respondWith(503);
+      cluster.write(0, "counter/a", INCREMENT).expect(200);
+      await("the failure").until(() -> hooks(cluster).path("total").asInt() == 1);
+      cluster.stop(0);
+      for (Deployment changed :
+          List.of(deployment("converge.webhooks.billing.when = stored"), Deployment.BUILT_IN)) {
+        assertThatThrownBy(() -> cluster.start(changed, 0))
+            .hasMessageContainingAll("'webhook-billing' of type 'counter'", "1 pending calls");
+      }
+
+      billing.respondWith(200);
+      cluster.start(deployment(""), 0);
+      retry(cluster);
+      await("the delivery").until(() -> billing.accepted("a").size() == 1);
+      billing.respondWith(503);
+      cluster.write(0, "counter/b", INCREMENT).expect(200);
+      await("the next failure")
+          .until(
+              () ->
+                  hooks(cluster).path("total").asInt() == 1
+                      && hooks(cluster).at("/failing/0/id").asText().equals("b"));
+      cluster.post(0, "/v1/hooks/counter/b/skip", json("{}"), "").expect(200);
+      cluster.stop(0);
+      cluster.start(Deployment.BUILT_IN, 0);
+    }
+  }
+
+  @Test
   @Tag("any-partitions")
   void anErasureReplacesThePendingEventsAndSurvivesFailuresAndARestart() {
     try (ClockedCluster cluster = cluster(1)) {

@@ -4,12 +4,14 @@ import com.typesafe.config.Config;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.NamedReaction;
 import dev.converge.pekko.entity.ChangeReceiver;
 import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.entity.HookRunner;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.wire.LogRow;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,9 +27,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The hooks and reactions of a partition, with one {@link Hooks} for each group. Thread-safe. */
 public final class HookGroups implements HookRunner {
+  private static final Logger LOG = LoggerFactory.getLogger(HookGroups.class);
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration STORE_LIMIT = Duration.ofSeconds(10);
 
@@ -47,6 +52,7 @@ public final class HookGroups implements HookRunner {
    * @param names returns the display name of a replica
    * @return null if no type has a hook or a reaction
    * @throws JournalException if the progress cannot be read
+   * @throws IncompatibleDataException if a hook was removed while failed calls wait for it
    */
   public static @Nullable HookGroups start(
       EntityRuntime runtime, Config config, Function<ReplicaId, String> names) {
@@ -87,6 +93,7 @@ public final class HookGroups implements HookRunner {
       return;
     }
     HookLedger ledger = HookMarks.ledger(log, group);
+    checkRemovals(log, types, group, ledger);
     ledger.deploy(types, group, hasOnlyMarks ? VersionVector.empty() : log.held());
     if (hasOnlyMarks && !ledger.knows(log.self())) {
       ledger.put(log.self(), log.held().get(log.self()));
@@ -120,6 +127,7 @@ public final class HookGroups implements HookRunner {
     List<HookGroup> used = new ArrayList<>();
     for (HookGroup group : all) {
       HookLedger ledger = HookMarks.ledger(log, group);
+      checkRemovals(log, types, group, ledger);
       ledger.deploy(types, group, log.held());
       await(HookMarks.save(log, group, ledger.report(true)));
       if (ledger.hasStarts()) {
@@ -129,6 +137,33 @@ public final class HookGroups implements HookRunner {
     }
     if (used.size() < all.size()) {
       await(HookMarks.saveNamedGroups(log, used));
+    }
+  }
+
+  /**
+   * Refuses a deploy that would drop a backlog in this node's log. Calls that are merely not due
+   * yet exist at any stop under load, so they cannot prevent a removal.
+   */
+  private static void checkRemovals(
+      ReplicaLog log, Collection<EntityType<?, ?, ?>> types, HookGroup group, HookLedger ledger) {
+    for (EntityType<?, ?, ?> type : types) {
+      if (group.covers(type) || !ledger.hasStart(type.name())) {
+        continue;
+      }
+      String removal = group.shown() + " of type '" + type.name() + "' was removed or changed";
+      long waiting =
+          ledger.progress(log.self()).failing().stream()
+              .filter(entity -> Keys.typeOf(entity.key()).equals(type.name()))
+              .mapToLong(HookProgress.Failing::waiting)
+              .sum();
+      if (waiting > 0) {
+        throw new IncompatibleDataException(
+            (removal + ", which would drop " + waiting + " pending calls; start with it as before")
+                + " until they are delivered, or give them up there with"
+                + " 'converge hooks skip TYPE ID --all'",
+            null);
+      }
+      LOG.warn("{}; any calls that it had not received yet are dropped", removal);
     }
   }
 

@@ -79,6 +79,11 @@ final class HookLedger {
     }
   }
 
+  /** Returns whether a type had a hook in this group when the types were last deployed. */
+  boolean hasStart(String type) {
+    return starts.containsKey(type);
+  }
+
   /** Returns whether any type, hosted or not, has a hook. */
   boolean hasStarts() {
     return !starts.isEmpty();
