@@ -12,6 +12,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.StorableTypes;
 import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.feed.FeedGoneException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -258,6 +259,8 @@ class StoredClassesTest {
     await()
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(500))
+        // The first compaction can overtake a reader that began before it.
+        .ignoreExceptionsMatching(it -> it.getCause() instanceof FeedGoneException)
         .untilAsserted(
             () -> {
               skipped.addAndGet(Duration.ofMinutes(20).toMillis());
