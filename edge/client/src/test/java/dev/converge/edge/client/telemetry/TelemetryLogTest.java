@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.crypto.AesGcm;
+import dev.converge.edge.client.store.DeviceFolder;
 import dev.converge.edge.client.store.StorageFullException;
 import dev.converge.node.json.Json;
 import dev.converge.telemetry.Reading;
@@ -64,6 +65,20 @@ class TelemetryLogTest {
 
   private List<Long> sequences() throws IOException {
     return log.since(0, 10_000).stream().map(Reading::sequence).toList();
+  }
+
+  @Test
+  void aSignOutSeesReadingsUntilTheyAreDelivered(@TempDir File device) throws IOException {
+    close();
+    log = new TelemetryLog(device.toPath().resolve("telemetry"), options, false, List.of());
+    for (int round = 0; round < 2; round++) {
+      assertThat(DeviceFolder.hasUndeliveredReadings(device)).isFalse();
+      append(6);
+      assertThat(DeviceFolder.hasUndeliveredReadings(device)).isTrue();
+      long last = log.seal();
+      assertThat(DeviceFolder.hasUndeliveredReadings(device)).isTrue();
+      log.deliver(last);
+    }
   }
 
   @Test
