@@ -75,6 +75,8 @@ class WriteOutcomesTest {
     cluster =
         ClusterTestKit.builder(3)
             .settings("converge.entities.ask-timeout = 2s")
+            // An isolated node would restart for its return, and its callers would lose it.
+            .settings("converge.replicas.suspend-after = off")
             .configure(
                 node ->
                     node.serve(new Till.Served(Till.PLAIN, true))
