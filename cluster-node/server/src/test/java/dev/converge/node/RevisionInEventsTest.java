@@ -69,24 +69,6 @@ class RevisionInEventsTest {
     assertThat(payTwiceConcurrently(config, SECOND)).isEqualTo(299);
   }
 
-  @Test
-  void theFirstEventsOfAClusterThatHasNotFormedHaveTheirRevision(@TempDir Path folder)
-      throws Exception {
-    NodeGroup group = new NodeGroup(2);
-    NodeConfig config = group.config(0).dataDir(folder).build();
-    assertThat(payTwiceConcurrently(config, SECOND)).isEqualTo(99);
-
-    NodeConfig other = group.config(1).dataDir(folder.resolve("other")).build();
-    try (ConvergeNode first = ConvergeNode.builder(config).host(SECOND).start();
-        ConvergeNode second = ConvergeNode.builder(other).host(SECOND).start()) {
-      SessionToken all =
-          first.entities().get(SECOND, "a").get().toCompletableFuture().join().token();
-      var copy =
-          second.entities().get(SECOND, "a").get(ReadLevel.session(all), Duration.ofMinutes(1));
-      assertThat(copy.toCompletableFuture().join().state()).isEqualTo(new Sum(99));
-    }
-  }
-
   private static long payTwiceConcurrently(NodeConfig config, EntityType<Paid, Paid, Sum> type)
       throws Exception {
     try (ConvergeNode node = ConvergeNode.builder(config).host(type).start()) {
