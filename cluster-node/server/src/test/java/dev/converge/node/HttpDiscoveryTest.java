@@ -64,6 +64,7 @@ class HttpDiscoveryTest {
     ConvergeNode second = start(2);
     ConvergeNode first = starting.join();
     try {
+      await().atMost(LIMIT).until(() -> starting.join().isReady() && second.isReady());
       ask(1, "/v1/entities/counter/c", "{\"command\":\"increment\",\"by\":3}");
       first
           .store()
