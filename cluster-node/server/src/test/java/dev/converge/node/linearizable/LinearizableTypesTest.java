@@ -373,7 +373,8 @@ class LinearizableTypesTest {
       phone.resume();
 
       await("the tentative event")
-          .until(() -> json(http(3, path, "")).at("/state/fields/count").asInt() > 10);
+          .until(
+              () -> json(http(3, path + "?read=local", "")).at("/state/fields/count").asInt() > 10);
       assertThat(written.verdict()).isNotDone();
       cluster.heal();
       done(written.verdict());
