@@ -60,6 +60,8 @@ class LeaseTest {
   static void start() {
     cluster =
         ClusterTestKit.builder(3)
+            // A node that one test has isolated would restart for its return during the next.
+            .settings("converge.replicas.suspend-after = off")
             .configure(2, node -> node.clock(() -> System.currentTimeMillis() + LEAD.get()))
             .start();
     first = ConvergeClient.of(cluster.uri(1));
