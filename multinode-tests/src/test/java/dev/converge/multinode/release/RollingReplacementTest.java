@@ -68,6 +68,25 @@ class RollingReplacementTest {
   }
 
   @Test
+  void aClusterWithoutASecretGetsOneWithItsUpgrade() throws Exception {
+    Members members = new Members(folder);
+    members.configure("converge.link.previous-secret = none");
+    startAll(Release.LATEST, members, "converge.link.secret = \"\"");
+    awaitFinality(members, 1);
+    CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> write(members));
+    awaitRounds(5, writes);
+    upgrade(members, writes, 1, 2, 3);
+
+    members.configure("converge.link.previous-secret = null");
+    for (int node = 1; node <= 3; node++) {
+      replaced.remove(node).stop();
+      replaced.put(node, members.builder(node).startRestarting());
+      awaitFinality(members, node);
+    }
+    assertEachWriteOnce(members, writes);
+  }
+
+  @Test
   void nodesThatHoldTheirFormatBackFollowTheFirstUpgradedOne() throws Exception {
     Members members = new Members(folder);
     members.install(Release.LATEST.program());
