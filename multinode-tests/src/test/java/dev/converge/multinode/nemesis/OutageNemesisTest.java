@@ -2,6 +2,7 @@ package dev.converge.multinode.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.node.config.RetirementSettings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
@@ -54,11 +55,12 @@ class OutageNemesisTest {
                     .withConfig(hocon)
                     .withProxies());
         Recorder recorder = new Recorder(file)) {
-      String silence =
-          settings.hasPath("replicas.suspend-after")
-              ? "replicas.suspend-after"
-              : "replicas.retire-after";
-      List<Anomaly> anomalies = run(group, recorder, settings.getDuration(silence));
+      Duration silence =
+          settings.hasPath("replicas.retire-after")
+              ? settings.getDuration("replicas.retire-after")
+              : RetirementSettings.suspendAfter(
+                  RetirementSettings.withSuspension(settings.atKey("converge"), false));
+      List<Anomaly> anomalies = run(group, recorder, silence);
       String report =
           Report.of(
               "Outages of " + NODES + " nodes",
@@ -84,7 +86,7 @@ class OutageNemesisTest {
     String other = System.getProperty("converge.replica-settings");
     Config replicas =
         other == null ? template.getConfig("replicas") : ConfigFactory.parseString(other);
-    return replicas.atKey("replicas").withFallback(template.withOnlyPath("database.durability"));
+    return replicas.atKey("replicas");
   }
 
   /** Checks after each scenario, and stops at the first that has an anomaly. */

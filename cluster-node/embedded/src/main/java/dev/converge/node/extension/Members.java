@@ -117,7 +117,10 @@ final class Members extends AbstractActorWithTimers {
       }
     }
     // An empty node that misses a running one would found a second replica set.
-    boolean knowsAll = withoutNode.containsAll(silent) && known.size() + 1 >= firstNodes;
+    // A member that spoke before this one saw it come up is silent, but known.
+    boolean knowsAll =
+        silent.stream().allMatch(it -> withoutNode.contains(it) || addresses.containsValue(it))
+            && known.size() + 1 >= firstNodes;
     if (isUp && !isStarted && (hasData || knowsAll)) {
       isStarted = true;
       start.accept(List.copyOf(known.values()));

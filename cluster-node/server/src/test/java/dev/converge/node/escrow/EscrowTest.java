@@ -47,6 +47,8 @@ class EscrowTest {
   static void start() {
     cluster =
         ClusterTestKit.builder(3)
+            // A node that one test has isolated would restart for its return during the next.
+            .settings("converge.replicas.suspend-after = off")
             .settings("converge.documents.order.schema { type = object, required = [item] }")
             .start();
     shop = new Shop(cluster);

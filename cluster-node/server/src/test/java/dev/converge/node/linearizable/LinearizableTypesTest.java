@@ -103,6 +103,8 @@ class LinearizableTypesTest {
   static void start() {
     cluster =
         ClusterTestKit.builder(3)
+            // A node that one test has isolated would restart for its return during the next.
+            .settings("converge.replicas.suspend-after = off")
             .settings("converge.documents.stock.resolver = linearizable")
             .settings("converge.entities.ask-timeout = 60s")
             .configure(node -> TYPES.values().forEach(node::host))

@@ -80,6 +80,8 @@ class TurnsTest {
   static void start() {
     cluster =
         ClusterTestKit.builder(3)
+            // A node that one test has isolated would restart for its return during the next.
+            .settings("converge.replicas.suspend-after = off")
             .settings("converge.entities.ask-timeout = 60s")
             .configure(node -> node.host(TYPE))
             .start();
