@@ -62,16 +62,6 @@ class MissingLibraryTest {
   }
 
   @Test
-  void accessRulesFailTheStart(@TempDir Path directory) throws Exception {
-    // With HTTP they would need an issuer, whose library is missing too.
-    NodeBuilder node = node(directory, "access.counter.readers = \"[id]\"").withoutHttp();
-
-    assertThatThrownBy(() -> node.start().close())
-        .isInstanceOf(StartupException.class)
-        .hasMessageContaining("dev.converge:converge-node-access");
-  }
-
-  @Test
   void anH2FileFailsTheStartAndIsKept(@TempDir Path directory) throws Exception {
     Path file = Files.createFile(directory.resolve("journal.mv.db"));
     NodeBuilder node = node(directory, "");

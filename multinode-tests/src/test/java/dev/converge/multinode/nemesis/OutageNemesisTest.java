@@ -2,7 +2,6 @@ package dev.converge.multinode.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.node.config.RetirementSettings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
@@ -11,6 +10,7 @@ import dev.converge.multinode.MultiNode;
 import dev.converge.multinode.history.Anomaly;
 import dev.converge.multinode.nemesis.Outages.Scenario;
 import dev.converge.multinode.suite.ConvergeTestNode;
+import dev.converge.node.config.RetirementSettings;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

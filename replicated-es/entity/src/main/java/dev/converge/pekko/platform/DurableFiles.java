@@ -3,7 +3,7 @@ package dev.converge.pekko.platform;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -36,16 +36,12 @@ public final class DurableFiles {
 
   /** Makes the entry of a file or folder in its parent durable. */
   public static void syncName(Path file) {
-    // An interrupt would close the channel before it has synced.
-    boolean wasInterrupted = Thread.interrupted();
-    try (FileChannel folder = FileChannel.open(file.toAbsolutePath().resolveSibling("."))) {
+    // Unlike a FileChannel, an interrupt does not close this one before it has synced.
+    try (AsynchronousFileChannel folder =
+        AsynchronousFileChannel.open(file.toAbsolutePath().resolveSibling("."))) {
       folder.force(true);
     } catch (IOException e) {
       // Windows and some file systems cannot sync folders.
-    } finally {
-      if (wasInterrupted) {
-        Thread.currentThread().interrupt();
-      }
     }
   }
 }
