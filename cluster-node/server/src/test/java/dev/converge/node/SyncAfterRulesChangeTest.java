@@ -32,7 +32,7 @@ class SyncAfterRulesChangeTest {
         Loopback.closed(self, folder.resolve("data"))
             + """
               converge {
-                security.jwt { issuer = "%s", audience = converge }
+                security.jwt { issuer = "%s", audience = converge, user-types = [job] }
                 documents.job.resolver = field-merge
               }
               """

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @MultiNodeTest(
     nodes = {"node-1", "node-2", "node-3"},
     node = ConvergeTestNode.class,
-    config = "converge.replicas.suspend-after = 10s",
+    config = "converge { replicas.suspend-after = 10s, database.durability = process }",
     jvmFlags = "-Ddev.converge.boot-id-file=no-such-file")
 class LostFilesTest extends Scenario {
   LostFilesTest(MultiNode group) {

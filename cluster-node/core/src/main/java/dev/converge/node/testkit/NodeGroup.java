@@ -44,6 +44,10 @@ import java.util.stream.Stream;
  * <p>For Converge's own modules; not part of the API.
  */
 public final class NodeGroup {
+  /** SQLite with commits that do not wait for the disk, and so can be lost in a reboot. */
+  public static final DatabaseConfig UNFLUSHED =
+      new DatabaseConfig(Kind.SQLITE, "", "", "", Durability.PROCESS);
+
   /** Each node takes two ports of one block. */
   private static final int MAX_SIZE = 50;
 
@@ -89,7 +93,7 @@ public final class NodeGroup {
   public NodeConfigBuilder config(int index) {
     return place(index, NodeConfig.builder(peers.get(index).name()))
         .access(AccessConfig.ANONYMOUS_OPERATORS)
-        .database(new DatabaseConfig(Kind.SQLITE, "", "", "", Durability.PROCESS));
+        .database(UNFLUSHED);
   }
 
   /**

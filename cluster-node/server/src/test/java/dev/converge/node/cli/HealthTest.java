@@ -88,7 +88,8 @@ class HealthTest {
   }
 
   private NodeConfig oneOfThree(int number) {
-    return config(number).peers(peers).build();
+    // Only a node that does not flush can have lost commits in a reboot.
+    return config(number).peers(peers).database(NodeGroup.UNFLUSHED).build();
   }
 
   private ConvergeNode start(NodeConfig config) throws Exception {

@@ -14,6 +14,7 @@ import dev.converge.node.lifecycle.TroubledDevice.Trouble;
 import dev.converge.node.testing.Desk;
 import dev.converge.node.testing.Requests.Response;
 import dev.converge.node.testing.Waits;
+import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.membership.BootId;
 import dev.converge.pekko.membership.Handover;
 import java.io.IOException;
@@ -99,7 +100,9 @@ final class Lifecycle implements AutoCloseable {
       Site.assumeInstalled();
     }
     this.accounts = new Accounts(folder);
-    this.cluster = new ClockedCluster(folder, versions.length, clock, databases, accounts);
+    // Only a node that does not flush checks for lost commits after a reboot.
+    Supplier<DatabaseConfig> own = hasReboot ? () -> NodeGroup.UNFLUSHED : databases;
+    this.cluster = new ClockedCluster(folder, versions.length, clock, own, accounts);
     this.workload = new Workload(random, oracle);
     // The 11,000 events of a busy partition are posted one after the other, which takes minutes.
     boolean hasWebhook = !hasBusyPartition || Boolean.getBoolean("tests.full");
