@@ -244,7 +244,7 @@ final class RuledNode implements AutoCloseable {
   ConvergeNode startPeer(Path folder, String name) throws Exception {
     Peer joiner = Loopback.peer(name);
     String settings =
-        Loopback.settings(joiner, folder.resolve(name))
+        Loopback.closed(joiner, folder.resolve(name))
             + "converge.peers = ["
             + Loopback.entry(self)
             + "]\n";

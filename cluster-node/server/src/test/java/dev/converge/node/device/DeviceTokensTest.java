@@ -150,7 +150,14 @@ class DeviceTokensTest {
   @Test
   void aJwtWithoutASubjectNamesNoUser() throws Exception {
     for (String client : List.of("till", "till-2")) {
-      writeWith(issuer.sign(issuer.claims().subject(null).claim("client_id", client).build()));
+      writeWith(
+          issuer.sign(
+              issuer
+                  .claims()
+                  .subject(null)
+                  .claim("scopes", "job")
+                  .claim("client_id", client)
+                  .build()));
     }
   }
 
