@@ -70,6 +70,9 @@ class EmptyNodeTest {
     assertThat(reads).allSatisfy(path -> assertThat(status(path, "")).as(path).isEqualTo(503));
     assertThat(status("/v1/entities/counter/a", INCREMENT)).isEqualTo(503);
     assertThat(status("/v1/data/a", STORE_INCREMENT)).isEqualTo(503);
+    for (String path : List.of("/v1/status", "/v1/replicas", "/metrics")) {
+      assertThat(status(path, "")).as(path).isEqualTo(200);
+    }
 
     start(1);
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @MultiNodeTest(
     nodes = {"node-1", "node-2", "node-3"},
     node = ConvergeTestNode.class,
-    config = "converge.database.durability = process",
+    config = "converge { database.durability = process, replicas.suspend-after = off }",
     proxies = true)
 class RebootTest extends Scenario {
   RebootTest(MultiNode group) {

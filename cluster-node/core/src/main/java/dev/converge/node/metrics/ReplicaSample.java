@@ -3,6 +3,7 @@ package dev.converge.node.metrics;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.EntitiesStatus;
+import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.TypesStatus;
 import dev.converge.pekko.peer.LinkReport;
@@ -24,9 +25,18 @@ record ReplicaSample(
         partition.database().self(),
         partition.database().held(),
         partition.entities().status(),
-        partition.entities().conflicted().size(),
+        conflicts(partition),
         partition.link().status(),
         partition.link().reports(),
         partition.entities().types());
+  }
+
+  /** A replica that serves no reads, as while it joins, must still report its status. */
+  private static int conflicts(Partition partition) {
+    try {
+      return partition.entities().conflicted().size();
+    } catch (EntityUnavailableException e) {
+      return 0;
+    }
   }
 }

@@ -136,19 +136,10 @@ class LostDisksTest {
   }
 
   @Test
-  void aNodeOutsideAnyReplicaSetCallsNothingFinal() {
-    cluster.launch(2);
-
-    operator.awaitCount(2, "c", 0);
-    assertThat(replicas(2).path("phase").asText()).isEqualTo("unformed");
-    JsonNode counter = cluster.get(2, "/v1/entities/counter/c").expect(200).body();
-    assertThat(counter.path("final").asBoolean(true)).isFalse();
-  }
-
-  @Test
-  void withTheProductionSettingANodeOutsideAnyReplicaSetIsNotReady() {
+  void aNodeOutsideAnyReplicaSetIsNotReady() {
     cluster.launch(2);
     assertThat(operator.awaitAlarm(2, "joining")).contains("node-1 has not been reached yet");
+    assertThat(replicas(2).path("phase").asText()).isEqualTo("unformed");
     cluster.get(2, "/health/ready").expect(503);
     operator.increment(2, "c", "").expect(503);
     JsonNode add = json("{'type':'gcounter','op':'increment'}");
