@@ -70,6 +70,14 @@ public final class ProblemException extends RuntimeException {
     return document().path("type").asText("about:blank");
   }
 
+  /**
+   * Returns why an entity has rejected the command, such as {@code sold-out}. It is empty unless
+   * the type is {@code /problems/refused}.
+   */
+  public Optional<String> code() {
+    return Optional.ofNullable(document().path("code").textValue());
+  }
+
   /** Returns the invalid field or parameter, if any. */
   public Optional<String> field() {
     return Optional.ofNullable(field);

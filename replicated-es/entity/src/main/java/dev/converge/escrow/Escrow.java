@@ -33,11 +33,14 @@ public final class Escrow extends ReplicatedEntity<EscrowCommand, EscrowEvent, E
   /** The greatest amount of a command. */
   public static final long MAX_AMOUNT = 1_000_000_000_000L;
 
-  /** Begins the refusal of an amount that is greater than all that is left. */
-  public static final String SOLD_OUT = "sold-out: ";
+  /** The code of the refusal of an amount that is greater than all that is left. */
+  public static final String SOLD_OUT = "sold-out";
 
-  /** Begins the refusal of an amount that is left, but that this holder cannot get now. */
-  public static final String HELD_ELSEWHERE = "held-elsewhere: ";
+  /** The code of the refusal of an amount that is left, but that this holder cannot get now. */
+  public static final String HELD_ELSEWHERE = "held-elsewhere";
+
+  /** The code of the refusal to return more than is sold. */
+  public static final String NOT_SOLD = "not-sold";
 
   /** The type, for {@code Entities.get} and batches. */
   public static final EntityType<EscrowCommand, EscrowEvent, EscrowState> TYPE =
@@ -159,9 +162,9 @@ public final class Escrow extends ReplicatedEntity<EscrowCommand, EscrowEvent, E
     long amount = command instanceof Take take ? take.amount() : ((Release) command).amount();
     long share = Math.max(0, state.share(device));
     if (local.isNew() && amount > share) {
-      return Effect.refuse(
-          (state.added() > 0 && amount > state.available() ? SOLD_OUT : HELD_ELSEWHERE)
-              + ("this device holds " + share + " units, not " + amount)
+      return lacking(
+          state.added() > 0 && amount > state.available() ? SOLD_OUT : HELD_ELSEWHERE,
+          ("this device holds " + share + " units, not " + amount)
               + "; acquire more while it is online");
     }
     return Effect.persist(
@@ -180,21 +183,26 @@ public final class Escrow extends ReplicatedEntity<EscrowCommand, EscrowEvent, E
     }
     EscrowState state = own.state();
     if (state.added() == 0) {
-      return Effect.refuse(SOLD_OUT + "no stock was ever added to this escrow; check its id");
+      return lacking(SOLD_OUT, "no stock was ever added to this escrow; check its id");
     }
     String left = Math.max(0, state.available()) + " units are left";
-    return Effect.refuse(
-        amount > state.available()
-            ? SOLD_OUT + left + ", not " + amount
-            : HELD_ELSEWHERE
-                + (left + ", but this node cannot get " + amount + " of them now; devices or")
+    return amount > state.available()
+        ? lacking(SOLD_OUT, left + ", not " + amount)
+        : lacking(
+            HELD_ELSEWHERE,
+            (left + ", but this node cannot get " + amount + " of them now; devices or")
                 + " unreachable nodes hold them, or their addition is not final. Retry later");
+  }
+
+  private static Effect<EscrowEvent> lacking(String code, String reason) {
+    return Effect.refuse(code, code + ": " + reason);
   }
 
   private static Effect<EscrowEvent> giveBack(
       EscrowState state, String holder, long amount, boolean isProvisional) {
     return valid(amount) > state.sold()
         ? Effect.refuse(
+            NOT_SOLD,
             ("cannot return " + amount + " units, because this node knows of " + state.sold())
                 + " that are sold; use add for new stock")
         : Effect.persist(new EscrowEvent.Returned(holder, amount, isProvisional));

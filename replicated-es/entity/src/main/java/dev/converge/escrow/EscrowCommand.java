@@ -13,8 +13,8 @@ public sealed interface EscrowCommand {
   record Add(long amount) implements EscrowCommand {}
 
   /**
-   * Sells the whole amount, or nothing. If too little is available, the reason of the refusal
-   * starts with {@link Escrow#SOLD_OUT} or {@link Escrow#HELD_ELSEWHERE}.
+   * Sells the whole amount, or nothing. If too little is available, the reason of the refusal has
+   * the code {@link Escrow#SOLD_OUT} or {@link Escrow#HELD_ELSEWHERE}.
    */
   record Take(long amount) implements EscrowCommand {}
 

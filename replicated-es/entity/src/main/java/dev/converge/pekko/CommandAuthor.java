@@ -19,8 +19,7 @@ public interface CommandAuthor<S> {
   /**
    * Returns false if the author gave an empty context, as a device does until it has received the
    * entity. {@link #state} then has only the author's own commands, and does not show that the
-   * entity is new. Refuse a command that needs more with a reason that starts with {@code
-   * "not-loaded: "}; a device can then retry it on the state that it has loaded since.
+   * entity is new. Refuse a command that needs more with the code {@link RefusalCodes#NOT_LOADED}.
    */
   default boolean hasLoaded() {
     return true;

@@ -31,9 +31,20 @@ public sealed interface Effect<E> {
   /**
    * Rejects the command.
    *
-   * @param reason the explanation that is returned to the caller
+   * @param code the kind of refusal, for programs
+   * @param reason the explanation, for people
    */
-  record Refuse<E>(String reason) implements Effect<E> {}
+  record Refuse<E>(String code, String reason) implements Effect<E> {
+    /** Checks the format of the code. */
+    public Refuse {
+      code = RefusalCodes.checked(code);
+    }
+
+    /** Creates a refusal with the code {@link RefusalCodes#REFUSED}. */
+    public Refuse(String reason) {
+      this(RefusalCodes.REFUSED, reason);
+    }
+  }
 
   /** Returns an effect that persists one event. */
   static <E> Effect<E> persist(E event) {
@@ -53,5 +64,16 @@ public sealed interface Effect<E> {
   /** Returns an effect that rejects a command that violates a rule of the entity. */
   static <E> Effect<E> refuse(String reason) {
     return new Refuse<>(reason);
+  }
+
+  /**
+   * Works like {@link #refuse(String)}, with a code that callers can test in Java, over HTTP and on
+   * devices.
+   *
+   * @param code 1 to 64 letters, digits, dots, underscores or hyphens, such as {@code seat-taken}
+   * @throws IllegalArgumentException if the code has another format
+   */
+  static <E> Effect<E> refuse(String code, String reason) {
+    return new Refuse<>(code, reason);
   }
 }

@@ -80,7 +80,7 @@ public final class EntityTestKit {
       return CommandOutcome.persist(Backports.listOf(persist.events().stream().map(stored)));
     }
     return effect instanceof Effect.Refuse<E> refusal
-        ? CommandOutcome.refuse(refusal.reason())
+        ? CommandOutcome.refuse(refusal.code(), refusal.reason())
         : CommandOutcome.none();
   }
 }

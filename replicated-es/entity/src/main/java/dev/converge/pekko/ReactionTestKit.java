@@ -200,7 +200,8 @@ public final class ReactionTestKit {
       CommandResult<T, Object, C> result = target.kit().at(replica).run(command, request);
       CompletableFuture<T> state = new CompletableFuture<>();
       if (result.refusal().isPresent()) {
-        state.completeExceptionally(new CommandRefusedException(result.refusal().get()));
+        state.completeExceptionally(
+            new CommandRefusedException(result.refusalCode().get(), result.refusal().get()));
       } else {
         state.complete(result.state());
       }

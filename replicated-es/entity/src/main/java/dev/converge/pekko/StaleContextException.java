@@ -10,7 +10,7 @@ public final class StaleContextException extends CommandRefusedException {
 
   /** Creates the exception for an entity. */
   public StaleContextException(String type, String id) {
-    super(
+    this(
         type
             + "/"
             + id
@@ -21,6 +21,6 @@ public final class StaleContextException extends CommandRefusedException {
   }
 
   StaleContextException(String message) {
-    super(message);
+    super("stale-context", message);
   }
 }

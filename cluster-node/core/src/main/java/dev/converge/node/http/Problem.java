@@ -215,8 +215,9 @@ public final class Problem extends RuntimeException {
     if (e instanceof InvalidDocumentException invalid) {
       return invalid(invalid);
     }
-    if (e instanceof CommandRefusedException) {
-      return new Problem(ProblemType.REFUSED, String.valueOf(e.getMessage()));
+    if (e instanceof CommandRefusedException refusal) {
+      return new Problem(ProblemType.REFUSED, String.valueOf(e.getMessage()))
+          .with("code", TextNode.valueOf(refusal.code()));
     }
     if (e instanceof PreconditionFailedException) {
       return new Problem(ProblemType.PRECONDITION_FAILED, String.valueOf(e.getMessage()));

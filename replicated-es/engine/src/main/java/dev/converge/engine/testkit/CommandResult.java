@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param state the replica's state after the events
  * @param reply the reply to the caller, if any
  * @param refusal the reason for rejecting the command, if it was rejected
+ * @param refusalCode the code of the refusal, if the command was rejected
  * @param <S> the state type
  * @param <E> the event type
  * @param <C> the command type
@@ -27,7 +28,8 @@ public record CommandResult<S, E, C>(
     List<Decision<E>> decisions,
     S state,
     Optional<Object> reply,
-    Optional<String> refusal) {
+    Optional<String> refusal,
+    Optional<String> refusalCode) {
 
   /** Returns the payloads of the new events. */
   public List<E> events() {

@@ -189,7 +189,8 @@ public final class TestReplica<S, E, C> {
         listOf(events.stream().map(event -> became(event.dot()).decision())),
         state(),
         outcome.reply(),
-        Optional.ofNullable(outcome.refusal()));
+        Optional.ofNullable(outcome.refusal()),
+        Optional.ofNullable(outcome.refusalCode()));
   }
 
   /** Stores events, and fails if one of those that must fit is set aside. */

@@ -163,7 +163,7 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
   private static Effect<CartEvent> change(
       State state, CartEvent command, CommandAuthor<State> author) {
     if (state.checkedOut()) {
-      return Effect.refuse("the cart is checked out and cannot be changed");
+      return Effect.refuse("checked-out", "the cart is checked out and cannot be changed");
     }
     if (command instanceof CheckedOut) {
       return Effect.persist(new CheckedOut(author.state().visible().quantities()));
@@ -179,8 +179,7 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
     if (!author.hasLoaded()
         && isOutweighed(state, command, item)
         && !author.state().items().containsKey(item)) {
-      return Effect.refuse(
-          NotLoaded.reason("the cart already has '" + item + "'", "cart", "change the item"));
+      return NotLoaded.refusal("the cart already has '" + item + "'", "cart", "change the item");
     }
     requireRoom(state, item);
     if (command instanceof Added

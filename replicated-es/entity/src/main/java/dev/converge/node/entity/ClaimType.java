@@ -115,6 +115,7 @@ public final class ClaimType
       CommandUser user = author.user().orElse(null);
       return user != null && !user.groups().isEmpty() && !actsFor(user, request.owner())
           ? Effect.refuse(
+              "not-owner",
               "a user can take and release claims only as their owner; set 'owner' to '"
                   + user.id()
                   + "', or to 'group:GROUP#DOCUMENT' with one of the user's groups")

@@ -25,6 +25,7 @@ import dev.converge.pekko.Choice;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.OpenConflict;
+import dev.converge.pekko.RefusalCodes;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.types.BuiltInEntity;
 import dev.converge.pekko.types.ConfiguredEntity;
@@ -285,7 +286,7 @@ public final class Document
       return delete(state, seen, isUnseen);
     }
     if (isUnseen && state.status() == Status.DELETED && (deletionsStand() || firstWins())) {
-      return Effect.refuse(NotLoaded.reason("the document was deleted", "document", "recreate it"));
+      return NotLoaded.refusal("the document was deleted", "document", "recreate it");
     }
     // After deleting a document without loading it, the author still has not seen its creation.
     boolean hasDeletedUnseen =
@@ -294,7 +295,7 @@ public final class Document
             && seen.fields().isEmpty()
             && !state.fields().isEmpty();
     if ((isUnseen || hasDeletedUnseen) && firstWins()) {
-      return Effect.refuse(EXISTS);
+      return Effect.refuse(RefusalCodes.NOT_LOADED, EXISTS);
     }
     // An author who has not loaded the document means the fields that are here.
     boolean isBlind = state.status() == Status.LIVE && (isUnseen || !author.hasLoaded());
@@ -332,7 +333,7 @@ public final class Document
   private Effect<DocumentEvent> restore(State state, CommandAuthor<State> author) {
     if (state.isPurged()) {
       return Effect.refuse(
-          "the document was purged, so its fields cannot be restored; create it again");
+          "purged", "the document was purged, so its fields cannot be restored; create it again");
     }
     if (state.status() == Status.DELETED && author.state().status() == Status.DELETED) {
       return replace(
@@ -358,7 +359,7 @@ public final class Document
     // An author who had not loaded the document saw none, and means the one that is here.
     if (isUnseen && state.status() == Status.LIVE) {
       return ordersByArrival() && !deletionsStand()
-          ? Effect.refuse(EXISTS)
+          ? Effect.refuse(RefusalCodes.NOT_LOADED, EXISTS)
           : Effect.persist(new Deleted());
     }
     return seen.status() == Status.LIVE ? Effect.persist(new Deleted()) : Effect.none();
@@ -389,7 +390,7 @@ public final class Document
         && !names.containsAll(state.fields().keySet())) {
       // Unseen fields remain. Only for a Written does the resolver tell the author of that merge.
       if (policy.resolver() == Resolver.LAST_EDIT_WINS || seen.status() != Status.ABSENT) {
-        return Effect.refuse(EXISTS);
+        return Effect.refuse(RefusalCodes.NOT_LOADED, EXISTS);
       }
       Map<String, JsonNode> both = state.values();
       both.putAll(fields);

@@ -38,7 +38,13 @@ public final class LeaseType
           .withStates(new States())
           .linearizable();
 
-  /** A command. If it is refused, the reason starts with {@code "held: "} or {@code "lost: "}. */
+  /** The code of the refusal to acquire a lease that has not expired. */
+  public static final String HELD = "held";
+
+  /** The code of the refusal of a token that no longer holds the lease. */
+  public static final String LOST = "lost";
+
+  /** A command. It can be refused with the code {@link #HELD} or {@link #LOST}. */
   public sealed interface Command {}
 
   /**
@@ -101,7 +107,7 @@ public final class LeaseType
       long token = command instanceof Renew renew ? renew.token() : ((Release) command).token();
       if (token != state.token() || (state.owner() == null && command instanceof Renew)) {
         return Effect.refuse(
-            "lost: the lease is no longer held with token " + token + "; acquire it again");
+            LOST, "lost: the lease is no longer held with token " + token + "; acquire it again");
       } else if (command instanceof Release) {
         return state.owner() == null ? Effect.none() : Effect.persist(free(token));
       }
@@ -119,6 +125,7 @@ public final class LeaseType
             "the duration of a lease must be from " + MIN_MILLIS + " to " + MAX_MILLIS + " ms");
       } else if (state.owner() != null && now < state.expiresAt()) {
         return Effect.refuse(
+            HELD,
             "held: the lease expires in "
                 + (state.expiresAt() - now)
                 + " ms unless its holder renews it; retry later");

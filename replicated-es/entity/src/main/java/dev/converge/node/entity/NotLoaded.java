@@ -1,5 +1,8 @@
 package dev.converge.node.entity;
 
+import dev.converge.pekko.Effect;
+import dev.converge.pekko.RefusalCodes;
+
 /**
  * The refusal of a write whose author has not loaded the entity. A node cannot tell such an author
  * from one who found no entity, so it refuses where the difference would decide the outcome.
@@ -7,7 +10,10 @@ package dev.converge.node.entity;
 final class NotLoaded {
   private NotLoaded() {}
 
-  /** Returns the reason. Gateways report its first word as the rule. */
+  static <E> Effect<E> refusal(String fact, String entity, String purpose) {
+    return Effect.refuse(RefusalCodes.NOT_LOADED, reason(fact, entity, purpose));
+  }
+
   static String reason(String fact, String entity, String purpose) {
     return "not-loaded: "
         + fact

@@ -54,12 +54,15 @@ final class SequenceEntity<S extends Crdt<S>, C>
     try {
       after = kind.merge(state, delta);
     } catch (DotConflictException e) {
-      return Effect.refuse("the id " + e.dot() + " already identifies another element" + REMEDY);
+      return Effect.refuse(
+          "id-taken", "the id " + e.dot() + " already identifies another element" + REMEDY);
     }
     Pending before = kind.pending(state);
     Pending pending = kind.pending(after);
     if (pending.elements() > before.elements() || pending.deletions() > before.deletions()) {
-      return Effect.refuse("the change refers to unknown elements; send the earlier changes first");
+      return Effect.refuse(
+          "unknown-elements",
+          "the change refers to unknown elements; send the earlier changes first");
     }
     if (!delta.runs().isEmpty() && kind.characters(after) > Document.MAX_CHARACTERS) {
       return Effect.refuse(

@@ -100,7 +100,7 @@ public final class Value extends ReplicatedEntity<ValueOperation, ValueOperation
   @Override
   public Effect<ValueOperation> onCommand(State state, ValueOperation operation) {
     if (!state.takes(operation)) {
-      return Effect.refuse(mismatch(state, operation));
+      return Effect.refuse("wrong-type", mismatch(state, operation));
     }
     long characters = characters(operation.key(), operation.value());
     for (Map.Entry<JsonNode, List<Tag>> entry : state.tags()) {
@@ -120,7 +120,7 @@ public final class Value extends ReplicatedEntity<ValueOperation, ValueOperation
             && state.takes(operation)
             && isOutweighed(state, operation)
             && author.state().at(operation.key()).isEmpty()
-        ? Effect.refuse(NotLoaded.reason("the value already exists", "value", "change it"))
+        ? NotLoaded.refusal("the value already exists", "value", "change it")
         : onCommand(state, operation);
   }
 

@@ -35,6 +35,7 @@ final class YDoc extends ReplicatedEntity<Add, Add, State> implements DeltaEntit
       String stored = known.present().get(add.piece());
       if (known.pieces() != add.pieces() || (stored != null && !stored.equals(add.bytes()))) {
         return Effect.refuse(
+            "id-taken",
             "the chunk '" + add.id() + "' exists with other content; give each chunk a new id");
       }
       if (stored != null) {

@@ -1,10 +1,11 @@
 package dev.converge.pekko.batch;
 
 import dev.converge.pekko.CommandRefusedException;
+import dev.converge.pekko.RefusalCodes;
 
 /**
  * Thrown when one part of a {@link Batch} fails, so that no part was written. The cause is the
- * exception with which that command would have failed by itself.
+ * exception with which that command would have failed by itself, and the code is the cause's.
  */
 public final class BatchRefusedException extends CommandRefusedException {
   private static final long serialVersionUID = 1L;
@@ -19,6 +20,7 @@ public final class BatchRefusedException extends CommandRefusedException {
    */
   public BatchRefusedException(int part, String entity, RuntimeException failure) {
     super(
+        RefusalCodes.of(failure),
         "part %s of the batch (%s) failed, so nothing was written: %s"
             .formatted(part, entity, failure.getMessage()));
     this.part = part;

@@ -149,7 +149,10 @@ public final class LocalBatch {
       EntityRuntime runtime, PartitionId partition, List<Part<?, ?, ?>> parts) {
     Escrows escrows = runtime.escrows;
     return escrows != null && parts.stream().anyMatch(part -> Escrow.is(part.type()))
-        ? Sale.run(escrows, sale -> attempt(runtime, partition, parts, sale))
+        ? Sale.run(
+            escrows,
+            part -> Escrow.is(parts.get(part).type()),
+            sale -> attempt(runtime, partition, parts, sale))
         : attempt(runtime, partition, parts, null);
   }
 

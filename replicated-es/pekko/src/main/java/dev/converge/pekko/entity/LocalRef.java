@@ -163,7 +163,8 @@ public final class LocalRef<C, E, S>
     Object command = given;
     if (escrows != null && Escrow.is(type) && given instanceof EscrowCommand ofEscrow) {
       if (sale == null) {
-        return Sale.run(escrows, outer -> within(outer).run(given, condition, options));
+        return Sale.run(
+            escrows, part -> true, outer -> within(outer).run(given, condition, options));
       }
       command = sale.prepare(id, ofEscrow, options);
     }

@@ -3,7 +3,7 @@ package dev.converge.pekko.entity;
 import dev.converge.escrow.Distribution;
 import dev.converge.escrow.Escrow;
 import dev.converge.escrow.EscrowCommand;
-import dev.converge.pekko.CommandRefusedException;
+import dev.converge.pekko.RefusalCodes;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.batch.BatchRefusedException;
 import dev.converge.pekko.threads.Backoff;
@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,7 @@ final class Sale {
   private static final Backoff PAUSE_MILLIS = new Backoff(5, 200);
 
   private final Escrows escrows;
+  private final IntPredicate isEscrowPart;
   private final long started;
 
   /** Of two sales that need the same units, the older gets them, so that one of them succeeds. */
@@ -40,16 +42,22 @@ final class Sale {
   private volatile Duration limit;
   private volatile int repeats;
 
-  private Sale(Escrows escrows) {
+  private Sale(Escrows escrows, IntPredicate isEscrowPart) {
     this.escrows = escrows;
+    this.isEscrowPart = isEscrowPart;
     this.started = escrows.runtime.nanoTime();
     this.sinceMillis = escrows.runtime.clock().trustedMillis();
     this.limit = escrows.runtime.settings().askTimeout();
   }
 
-  /** Runs attempts, each of which passes its commands through {@link #prepare}. */
-  static <T> CompletionStage<T> run(Escrows escrows, Function<Sale, CompletionStage<T>> attempt) {
-    Sale sale = new Sale(escrows);
+  /**
+   * Runs attempts, each of which passes its commands through {@link #prepare}.
+   *
+   * @param isEscrowPart tests a position in the batch; a single command has position 0
+   */
+  static <T> CompletionStage<T> run(
+      Escrows escrows, IntPredicate isEscrowPart, Function<Sale, CompletionStage<T>> attempt) {
+    Sale sale = new Sale(escrows, isEscrowPart);
     return sale.attempt(attempt, true).whenComplete((result, error) -> sale.ended(error));
   }
 
@@ -59,13 +67,17 @@ final class Sale {
     }
     if (error == null && !needs.isEmpty()) {
       (repeats == 0 ? escrows.local : escrows.waited).increment();
-    } else if (error != null && lacksUnits(refusal(error))) {
+    } else if (error != null && lacksUnits(error)) {
       escrows.refused.increment();
     }
   }
 
-  private static boolean lacksUnits(String refusal) {
-    return refusal.startsWith(Escrow.SOLD_OUT) || refusal.startsWith(Escrow.HELD_ELSEWHERE);
+  /** An application's entity in the same batch may use the same codes. */
+  private boolean lacksUnits(Throwable error) {
+    Throwable cause = Failures.cause(error);
+    String code = RefusalCodes.of(cause);
+    return (code.equals(Escrow.SOLD_OUT) || code.equals(Escrow.HELD_ELSEWHERE))
+        && isEscrowPart.test(cause instanceof BatchRefusedException batch ? batch.part() : 0);
   }
 
   /** Notes what a command needs, and returns it as its entity takes it. */
@@ -95,21 +107,13 @@ final class Sale {
         .exceptionallyCompose(
             error -> {
               // Even if it seems sold out, a peer may just have received stock.
-              if (!mayRepeat || !lacksUnits(refusal(error))) {
+              if (!mayRepeat || !lacksUnits(error)) {
                 return CompletableFuture.failedFuture(error);
               }
               // The last attempt needs time too, so that its caller gets a refusal, not a timeout.
               return gather(left(limit.multipliedBy(3).dividedBy(4)))
                   .thenCompose(mayHelp -> attempt(attempt, mayHelp));
             });
-  }
-
-  private String refusal(Throwable error) {
-    Throwable failure = Failures.cause(error);
-    Throwable cause = failure instanceof BatchRefusedException part ? part.getCause() : failure;
-    return cause instanceof CommandRefusedException && !needs.isEmpty()
-        ? String.valueOf(cause.getMessage())
-        : "";
   }
 
   /** Asks for all missing units; completes with whether another round could succeed. */

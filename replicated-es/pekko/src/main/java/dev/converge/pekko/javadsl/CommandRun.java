@@ -3,6 +3,7 @@ package dev.converge.pekko.javadsl;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.RefusalCodes;
 import dev.converge.pekko.entity.ActorLink;
 import dev.converge.pekko.entity.ActorLink.Request;
 import dev.converge.pekko.entity.command.WaitingLimit;
@@ -61,7 +62,7 @@ final class CommandRun implements ActorLink.Borrower {
       return decision.outcome();
     } catch (Throwable e) {
       thrown = e;
-      return Effect.refuse(String.valueOf(e.getMessage()));
+      return Effect.refuse(RefusalCodes.of(e), String.valueOf(e.getMessage()));
     }
   }
 

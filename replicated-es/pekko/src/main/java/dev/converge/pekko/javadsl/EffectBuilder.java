@@ -1,6 +1,7 @@
 package dev.converge.pekko.javadsl;
 
 import dev.converge.engine.fold.UserCode;
+import dev.converge.pekko.RefusalCodes;
 import dev.converge.pekko.types.ReplyRefs;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -126,7 +127,9 @@ public final class EffectBuilder<E, S> implements Effect<E, S> {
         throw UserCode.failure("the reply to a command", e);
       }
       if (reply instanceof StatusReply<?> status && status.isError()) {
-        return dev.converge.pekko.Effect.refuse(String.valueOf(status.getError().getMessage()));
+        Throwable error = status.getError();
+        return dev.converge.pekko.Effect.refuse(
+            RefusalCodes.of(error), String.valueOf(error.getMessage()));
       }
     }
     return outcome;

@@ -1,5 +1,6 @@
 package dev.converge.pekko.javadsl;
 
+import dev.converge.pekko.RefusalCodes;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -48,7 +49,14 @@ public final class EffectFactories<E, S> {
    * failure}.
    */
   public ReplyEffect<E, S> refuse(String reason) {
-    return new EffectBuilder<E, S>(dev.converge.pekko.Effect.refuse(reason)).thenNoReply();
+    return refuse(RefusalCodes.REFUSED, reason);
+  }
+
+  /**
+   * Rejects the command {@linkplain dev.converge.pekko.Effect#refuse(String, String) with a code}.
+   */
+  public ReplyEffect<E, S> refuse(String code, String reason) {
+    return new EffectBuilder<E, S>(dev.converge.pekko.Effect.refuse(code, reason)).thenNoReply();
   }
 
   /**

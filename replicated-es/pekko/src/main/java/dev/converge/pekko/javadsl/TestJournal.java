@@ -99,7 +99,7 @@ final class TestJournal implements ActorLink {
           EntityAnswer<Object> before = answer();
           Effect<Object> effect = borrower.handle(before.state(), before.version(), 0);
           if (effect instanceof Effect.Refuse<Object> refusal) {
-            throw new CommandRefusedException(refusal.reason());
+            throw new CommandRefusedException(refusal.code(), refusal.reason());
           } else if (effect instanceof Effect.Persist<Object> persist) {
             try {
               append(stored(persist.events(), before.version()));

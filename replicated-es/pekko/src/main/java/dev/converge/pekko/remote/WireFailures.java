@@ -7,6 +7,7 @@ import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.IncompatibleDataException;
@@ -37,6 +38,9 @@ public final class WireFailures {
 
   private static final String UNKNOWN = "unknown";
 
+  /** The kind of a cause that holds the code of a refusal. 0.7.0 ignores it. */
+  private static final String CODE = "refusal-code";
+
   private WireFailures() {}
 
   public static void write(BinaryWriter out, Throwable error) {
@@ -49,11 +53,14 @@ public final class WireFailures {
     // A message can quote malformed input, which writeString would reject.
     out.writeString(kind).writeBytes(message.getBytes(UTF_8));
     if (error instanceof WriteNotRunException) {
-      writeOutcome(out, NOT_RUN, "");
+      writeAsCause(out, NOT_RUN, "");
       return;
     } else if (error instanceof WriteOutcomeUnknownException unknown
         && unknown.requestId().isPresent()) {
-      writeOutcome(out, UNKNOWN, unknown.requestId().get().value());
+      writeAsCause(out, UNKNOWN, unknown.requestId().get().value());
+      return;
+    } else if (error instanceof CommandRefusedException refusal) {
+      writeAsCause(out, CODE, refusal.code());
       return;
     }
     Throwable cause = causes == 0 ? null : error.getCause();
@@ -70,11 +77,8 @@ public final class WireFailures {
     }
   }
 
-  private static void writeOutcome(BinaryWriter out, String kind, String requestId) {
-    out.writeBoolean(true)
-        .writeString(kind)
-        .writeBytes(requestId.getBytes(UTF_8))
-        .writeBoolean(false);
+  private static void writeAsCause(BinaryWriter out, String kind, String value) {
+    out.writeBoolean(true).writeString(kind).writeBytes(value.getBytes(UTF_8)).writeBoolean(false);
   }
 
   private static String kind(Throwable error) {
@@ -121,6 +125,10 @@ public final class WireFailures {
     } else if (cause != null && UNKNOWN.equals(causeKind)) {
       return new WriteOutcomeUnknownException(
           message, new OriginId(String.valueOf(cause.getMessage())), null);
+    } else if (cause != null
+        && CODE.equals(causeKind)
+        && kind.equals(RelayedFailures.REFUSED.name())) {
+      return new CommandRefusedException(String.valueOf(cause.getMessage()), message);
     }
     return switch (kind) {
       case "partition" -> RelayedFailures.ofPartition(message, Wire.INT.read(in));

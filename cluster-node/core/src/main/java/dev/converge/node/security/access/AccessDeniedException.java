@@ -8,7 +8,7 @@ public final class AccessDeniedException extends CommandRefusedException {
 
   /** Creates the exception with a reason that is returned to the caller. */
   public AccessDeniedException(String reason) {
-    super(reason);
+    super("not-allowed", reason);
   }
 
   /**

@@ -24,6 +24,7 @@ public final class InvalidDocumentException extends CommandRefusedException {
   /** Creates the exception for at least one violation. */
   public InvalidDocumentException(String type, List<Violation> errors) {
     super(
+        "invalid",
         "the document does not match the schema of '%s': %s%s"
             .formatted(
                 type,

@@ -213,7 +213,7 @@ public final class EngineView<C, E, S> {
       S state = CopyingModel.copy(entity.model(), replica.state());
       Effect<E> effect = entity.onCommand(state, command(json, true), () -> state);
       if (effect instanceof Effect.Refuse<E> refuse) {
-        throw new CommandRefusedException(refuse.reason());
+        throw new CommandRefusedException(refuse.code(), refuse.reason());
       }
       List<JsonNode> shown = new ArrayList<>();
       if (effect instanceof Effect.Persist<E> persist) {

@@ -150,7 +150,7 @@ public final class CommandDecider<C, E, S> {
     }
     live.requireExact();
     if (effect instanceof Effect.Refuse<E> refusal) {
-      throw new CommandRefusedException(refusal.reason());
+      throw new CommandRefusedException(refusal.code(), refusal.reason());
     }
     CausalContext stored =
         context.isCostly() && live.entity() instanceof DeltaEntity ? null : context.seen();
@@ -230,7 +230,9 @@ public final class CommandDecider<C, E, S> {
             .filter(one -> one.escalation().id().equals(conflict))
             .findFirst()
             .orElseThrow(
-                () -> new CommandRefusedException("open conflict " + conflict + " not found"));
+                () ->
+                    new CommandRefusedException(
+                        "conflict-not-open", "open conflict " + conflict + " not found"));
     if (manual.choice() instanceof Choice.Side<C> side
         && !open.escalation().sides().contains(side.side())) {
       throw new CommandRefusedException(

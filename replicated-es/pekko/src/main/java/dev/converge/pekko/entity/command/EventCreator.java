@@ -11,6 +11,7 @@ import dev.converge.engine.fold.UserCodeException;
 import dev.converge.engine.replica.TailNeededException;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.RefusalCodes;
 import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.types.DiscardingEntity;
@@ -91,7 +92,7 @@ public final class EventCreator {
             : null;
     if (refusal != null) {
       live.setSpoiled(true);
-      throw new CommandRefusedException(refusal);
+      throw new CommandRefusedException(RefusalCodes.NOT_LOADED, refusal);
     }
   }
 
