@@ -1,1 +1,1 @@
-import{ti as o}from"./index.js";import{nr as h}from"./index.js";function c(t,r){return t.watch(o(t,(e,i)=>r(i,e)))}export{h as splicesBetween,c as watchSplices};
+import{tt as o}from"./index.js";import{un as h}from"./index.js";function c(t,r){return t.watch(o(t,(e,i)=>r(i,e)))}export{h as splicesBetween,c as watchSplices};

@@ -3,7 +3,7 @@
 /** @import { Tab } from './tab.js' */
 /** @import { Change, Command, Model, Write } from './types.js' */
 /** @typedef {{ added: number, sold: number, available: number, oversold: number, shares: Record<string, number> }} EscrowState */
-import { demand, demandNoMore } from './errors.js';
+import { demand, demandNoMore, failure } from './errors.js';
 import { commandOf, hasFailed, isOnTop, keyOf } from './queue.js';
 
 const MAX_AMOUNT = 1e12;
@@ -32,9 +32,10 @@ export const escrow = {
     const isAmount = Number.isInteger(amount) && amount >= 1 && amount <= MAX_AMOUNT;
     demand(isAmount, `'amount' must be an integer from 1 to ${MAX_AMOUNT}`, 'command');
     const share = shareOf(context, state);
-    const kind = state.added && amount > state.available ? 'sold-out' : 'held-elsewhere';
-    const why = `${kind}: this device holds ${share} units, not ${amount}; acquire more while it is online`;
-    demand(!spends({ command }) || amount <= share, why, 'command', RangeError);
+    if (!spends({ command }) || amount <= share) return;
+    const refusalCode = state.added && amount > state.available ? 'sold-out' : 'held-elsewhere';
+    const why = `${refusalCode}: this device holds ${share} units, not ${amount}; acquire more while it is online`;
+    throw Object.assign(failure('command', why, RangeError), { refusalCode });
   },
   predict(state, command, context) {
     if (!spends(command)) return state;

@@ -103,6 +103,7 @@ const verdict = shape({
   is: like(/^(applied|none|refused|conflict|wait|again|renamed)$/),
   place: maybeText,
   rule: maybeText,
+  code: maybeText,
   why: maybeText,
   conflict: maybeText,
   after: maybeNumber,

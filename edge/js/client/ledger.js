@@ -17,7 +17,7 @@ export const UNLOADED = {
 };
 
 /** What is left of a failed write to an erased entity. */
-const ERASED = { command: { command: '~erased' }, rule: 'erased', errors: undefined };
+const ERASED = { command: { command: '~erased' }, rule: 'erased', errors: undefined, refusalCode: undefined };
 
 /** @param {Confirmed | undefined} known */
 export const isDenied = (known) => known?.problem?.code === 'not-allowed';

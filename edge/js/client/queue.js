@@ -10,6 +10,7 @@ export const UNSENT = {
   rule: undefined,
   why: undefined,
   errors: undefined,
+  refusalCode: undefined,
   tried: 0,
   tries: 0,
   notBefore: 0,

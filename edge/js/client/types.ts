@@ -60,7 +60,11 @@ export type Code =
   | (string & {});
 
 /** The type of the errors that the client throws or rejects with. */
-export type CodedError = Error & { code: Code };
+export type CodedError = Error & {
+  code: Code;
+  /** The code with which the entity type has refused a command, such as `sold-out`. */
+  refusalCode?: string;
+};
 
 /** Replaces `count` UTF-16 code units of a text, or `count` elements of a list, starting at `index`. */
 export interface Splice<C = string> {
@@ -314,6 +318,8 @@ export interface Write extends Named {
   place?: string;
   /** The rule by which the write is waiting, was refused, or was overridden by a concurrent write. */
   rule?: string;
+  /** The code with which the entity type has refused the write, such as `sold-out`, if it has named one. */
+  refusalCode?: string;
   why?: string;
   /** With the rule `invalid`, where the document violates its schema. A path is a JSON Pointer within `fields`. */
   errors?: { path: string; message: string }[];

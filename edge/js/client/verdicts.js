@@ -34,7 +34,7 @@ export function takeVerdicts(machine, session, { batch, run, items, safe = [] })
 }
 
 /** @param {Machine} machine @param {Session} session @param {Write} write @param {JsonObject} verdict */
-function judge(machine, session, write, { is, rule, why, errors, place = NOTHING, conflict }) {
+function judge(machine, session, write, { is, rule, code, why, errors, place = NOTHING, conflict }) {
   const { ledger, result } = machine;
   session.verified.add(write);
   if (session.flying.get(write)) session.repeated.add(write);
@@ -47,6 +47,7 @@ function judge(machine, session, write, { is, rule, why, errors, place = NOTHING
   } else if (is === 'refused') {
     result.refused++;
     if (errors) ledger.update(write, { errors });
+    if (code) ledger.update(write, { refusalCode: code });
     machine.setAside(write, 'refused', rule, why);
     if (rule === 'erased') ledger.purge(write);
   } else {

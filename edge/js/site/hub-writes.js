@@ -32,8 +32,9 @@ export function tokenOf(token) {
 }
 
 /** Describes an error for a terminal. @param {Json} thrown */
-export const problemOf = ({ code = 'invalid-argument', message, errors, part }) => ({
+export const problemOf = ({ code = 'invalid-argument', refusalCode, message, errors, part }) => ({
   code,
+  refusalCode,
   error: message,
   errors,
   part,

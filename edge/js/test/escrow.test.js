@@ -41,7 +41,10 @@ const run = async (client, command, amount) => client.entity('escrow', 'tickets'
 test('a device sells its share and no more, also after a restart', async (t) => {
   const store = await confirm(new MemoryStore(), 10);
   const client = await open(t, { store });
-  await assert.rejects(run(client, 'take', 101), /sold-out: this device holds 10 units/);
+  await assert.rejects(run(client, 'take', 101), {
+    refusalCode: 'sold-out',
+    message: /^sold-out: this device holds 10 units/,
+  });
   await run(client, 'take', 6);
   await run(client, 'release', 1);
   await run(client, 'acquire', 50);
@@ -86,7 +89,9 @@ async function rush(sellers) {
       }),
     ),
   );
-  return (await Promise.allSettled(orders)).filter(({ status }) => status === 'fulfilled').length;
+  const results = await Promise.allSettled(orders);
+  for (const it of results) if (it.status === 'rejected') assert.equal(it.reason.refusalCode, 'held-elsewhere');
+  return results.filter(({ status }) => status === 'fulfilled').length;
 }
 
 test('tabs that sell at the same moment share one share', async (t) => {

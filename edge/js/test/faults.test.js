@@ -353,6 +353,28 @@ test("a write that two gateways took shows once, although a list has a state wit
   assert.deepEqual([...shown], ['once']);
 });
 
+test('a refused write keeps the code of its refusal until it is retried', async (t) => {
+  const world = new World(t);
+  const { cluster } = world;
+  const answer = cluster.answer.bind(cluster);
+  const refusal = { is: 'refused', rule: 'command', code: 'full' };
+  cluster.answer = async (gateway, id, frame) =>
+    frame.frame === 'write'
+      ? [{ ...frame, frame: 'verdicts', items: [{ n: frame.items[0].n, ...refusal }] }]
+      : answer(gateway, id, frame);
+  const store = new Disk();
+  const first = await world.open({ store });
+  const refused = await world.until(first.verdict(await addTag(first, 'a', 'new')));
+  assert.deepEqual([refused.rule, refused.refusalCode], ['command', 'full']);
+  await first.close();
+
+  const client = await world.open({ store });
+  assert.equal(client.queue()[0]?.refusalCode, 'full');
+  cluster.answer = answer;
+  await client.retry(refused);
+  assert.equal((await world.until(client.verdict(refused))).refusalCode, undefined);
+});
+
 for (const rule of ['not-loaded', 'stale-context'])
   for (const restarts of [false, true])
     test(`a write refused as ${rule} is retried on the present state, which no filter matches${restarts ? ', after a restart' : ''}`, async (t) => {

@@ -267,6 +267,34 @@ class EscrowTest {
   }
 
   @Test
+  void aDeviceGetsTheCodeOfARefusalAndKeepsItOverARestart() {
+    shop.stock("coded", 9);
+    EdgeConfig config = shop.enrolled("till-2", directory);
+    try (EdgeClient till = shop.open(config, 1)) {
+      assertThatThrownBy(() -> till.escrow("coded").take(1))
+          .isInstanceOfSatisfying(
+              RefusedException.class,
+              it ->
+                  assertThat(List.of(it.code(), it.refusalCode()))
+                      .containsExactly("command", "held-elsewhere"));
+      assertThat(done(till.escrow("coded").acquire(10).verdict()).refusalCode())
+          .isEqualTo("sold-out");
+      var inBatch =
+          till.batch(
+              batch -> {
+                batch.document("order", "coded").patch(Map.of("item", "tea"));
+                batch.escrow("coded").putBack(1);
+              });
+      assertThat(done(inBatch.verdict()).refusalCode()).isEqualTo("not-sold");
+    }
+    try (EdgeClient till = shop.open(config, 1)) {
+      assertThat(till.queue().refused())
+          .map(it -> it.rule() + " " + it.refusalCode())
+          .containsExactly("command sold-out", "batch null", "command not-sold");
+    }
+  }
+
+  @Test
   void theUnitsOfARefusedBatchStaySoldUntilTheApplicationDropsIt() {
     shop.run(1, "till%2Fcake", "add", 3).expect(200);
     try (EdgeClient till = shop.open(shop.enrolled("till-1", directory), 1)) {

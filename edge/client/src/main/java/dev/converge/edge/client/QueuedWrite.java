@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param rule the rule by which the write was refused or overridden, or null
  * @param why a human-readable reason why the write is waiting or was refused, or null
  * @param conflict the id of its unresolved conflict, as listed by {@code /v1/conflicts}, or null
+ * @param refusalCode the code with which the entity type has refused the write, such as {@code
+ *     sold-out}; null if it has named none
  */
 public record QueuedWrite(
     long number,
@@ -39,7 +41,8 @@ public record QueuedWrite(
     int tries,
     @Nullable String rule,
     @Nullable String why,
-    @Nullable String conflict) {
+    @Nullable String conflict,
+    @Nullable String refusalCode) {
   static QueuedWrite of(Queued write, JsonNode command) {
     return new QueuedWrite(
         write.seq(),
@@ -53,7 +56,8 @@ public record QueuedWrite(
         write.tries(),
         write.rule(),
         write.why(),
-        write.conflict());
+        write.conflict(),
+        write.refusalCode());
   }
 
   /** Returns the part that explains a batch's outcome: the one at fault, or one that has lost. */
@@ -75,7 +79,19 @@ public record QueuedWrite(
     JsonNode command = Json.object().put("command", "~file").put("$file", file.hash());
     EntityName entity = file.entity();
     return new QueuedWrite(
-        0, "", entity.type(), entity.id(), command, Status.PENDING, now, null, 0, null, null, null);
+        0,
+        "",
+        entity.type(),
+        entity.id(),
+        command,
+        Status.PENDING,
+        now,
+        null,
+        0,
+        null,
+        null,
+        null,
+        null);
   }
 
   boolean references(FileUpload file) {

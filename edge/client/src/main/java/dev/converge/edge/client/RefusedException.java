@@ -1,10 +1,12 @@
 package dev.converge.edge.client;
 
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.pekko.RefusalCodes;
 import java.util.Collections;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Thrown when a command fails validation on the device. The command is not stored. */
 public final class RefusedException extends EdgeException {
@@ -30,8 +32,15 @@ public final class RefusedException extends EdgeException {
 
   private final TreeMap<String, String> errors = new TreeMap<>();
 
+  private final @Nullable String refusalCode;
+
   RefusedException(String code, String reason) {
+    this(code, reason, RefusalCodes.REFUSED);
+  }
+
+  RefusedException(String code, String reason, String refusalCode) {
     super(code, reason);
+    this.refusalCode = refusalCode.equals(RefusalCodes.REFUSED) ? null : refusalCode;
   }
 
   static RefusedException invalid(EntityName name, Map<String, String> errors) {
@@ -40,6 +49,14 @@ public final class RefusedException extends EdgeException {
     RefusedException refusal = new RefusedException(INVALID, reason.toString());
     refusal.errors.putAll(errors);
     return refusal;
+  }
+
+  /**
+   * Returns the code with which the entity type has refused the command, such as {@code sold-out};
+   * null if it has named none.
+   */
+  public @Nullable String refusalCode() {
+    return refusalCode;
   }
 
   /**

@@ -8,6 +8,7 @@ import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.client.view.EngineView;
 import dev.converge.edge.protocol.EntityState;
+import dev.converge.pekko.Effect;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.types.WireException;
 import java.util.ArrayList;
@@ -99,7 +100,8 @@ final class ViewCache {
     private void replay(long seq, JsonNode command) {
       String problem;
       try {
-        problem = stack.replay(command);
+        Effect.Refuse<?> refusal = stack.replay(command);
+        problem = refusal == null ? null : refusal.reason();
       } catch (RuntimeException e) {
         // It succeeded on an earlier state. The entity stays usable, and a gateway decides.
         problem = "write " + seq + " cannot be applied locally: " + e;
@@ -273,9 +275,9 @@ final class ViewCache {
   long add(EntityName name, EngineView<?, ?, ?> type, JsonNode command, LongSupplier store) {
     CachedView view = of(name, type);
     boolean creates = view.creates(command);
-    String refusal = view.stack.add(command);
+    Effect.Refuse<?> refusal = view.stack.add(command);
     if (refusal != null) {
-      throw new RefusedException(RefusedException.COMMAND, refusal);
+      throw new RefusedException(RefusedException.COMMAND, refusal.reason(), refusal.code());
     }
     kept.remove(name); // in case it is not stored, or merged into another
     long next = loop.state().nextSeq();

@@ -18,6 +18,7 @@ import dev.converge.edge.client.view.Splice;
 import dev.converge.edge.protocol.BatchPart;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.CommandRefusedException;
+import dev.converge.pekko.Effect;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -172,9 +173,10 @@ final class Writes {
   private Written addPart(OpenBatch open, EntityName name, Handling given, JsonNode command) {
     Commands.checkPart(name, command, open.commands.keySet(), open.size);
     ViewCache.CachedView view = views.of(name, types.get(name.type()));
-    String refusal = view.stack.fork().add(command);
+    Effect.Refuse<?> refusal = view.stack.fork().add(command);
     if (refusal != null) {
-      throw new RefusedException(RefusedException.COMMAND, name + ": " + refusal);
+      throw new RefusedException(
+          RefusedException.COMMAND, name + ": " + refusal.reason(), refusal.code());
     }
     long first = loop.state().nextSeq();
     // The parts depend on each other anyway, and none could wait for another's verdict.
@@ -316,7 +318,8 @@ final class Writes {
       try {
         merge = splice.byIds(stack, loop.state().self().author());
       } catch (CommandRefusedException e) {
-        throw new RefusedException(RefusedException.COMMAND, String.valueOf(e.getMessage()));
+        throw new RefusedException(
+            RefusedException.COMMAND, String.valueOf(e.getMessage()), e.code());
       }
       List<Splice> halves =
           batch != null || Commands.fits(name, merge, splitLimit()) ? List.of() : splice.halves();

@@ -264,7 +264,8 @@ final class FrameReader {
               one.textOrNull("why"),
               one.textOrNull("conflict"),
               one.number("after", 0),
-              errors(one)));
+              errors(one),
+              one.textOrNull("code")));
     }
     List<WriteName> safe = new ArrayList<>();
     for (JsonNode name : part.list("safe")) {

@@ -202,6 +202,7 @@ final class FrameWriter {
       one.put("is", name(verdict.is()));
       text(one, "place", verdict.place());
       text(one, "rule", verdict.rule());
+      text(one, "code", verdict.code());
       text(one, "why", verdict.why());
       text(one, "conflict", verdict.conflict());
       number(one, "after", verdict.after());

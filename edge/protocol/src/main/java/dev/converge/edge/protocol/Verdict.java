@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param conflict the id of the conflict that waits for a person
  * @param after in how many milliseconds to send it again, for {@link Is#WAIT} and {@link Is#AGAIN}
  * @param errors for the rule {@link #INVALID}: where the document violates its schema
+ * @param code the code with which the entity type has refused the command, if it has named one
  */
 public record Verdict(
     WriteName name,
@@ -25,7 +26,8 @@ public record Verdict(
     @Nullable String why,
     @Nullable String conflict,
     long after,
-    List<Violation> errors) {
+    List<Violation> errors,
+    @Nullable String code) {
   /** The rule of a {@link Is#REFUSED} write whose result violates the type's schema. */
   public static final String INVALID = "invalid";
 
@@ -64,7 +66,20 @@ public record Verdict(
     errors = List.copyOf(errors);
   }
 
-  /** Creates a verdict without errors. */
+  /** Creates a verdict without a code. */
+  public Verdict(
+      WriteName name,
+      Is is,
+      @Nullable String place,
+      @Nullable String rule,
+      @Nullable String why,
+      @Nullable String conflict,
+      long after,
+      List<Violation> errors) {
+    this(name, is, place, rule, why, conflict, after, errors, null);
+  }
+
+  /** Creates a verdict without errors or a code. */
   public Verdict(
       WriteName name,
       Is is,
@@ -99,6 +114,11 @@ public record Verdict(
     AGAIN,
     /** The write's name belongs to another command, so it needs a new one. */
     RENAMED
+  }
+
+  /** Returns a copy with the code of a refusal. */
+  public Verdict withCode(@Nullable String given) {
+    return new Verdict(name, is, place, rule, why, conflict, after, errors, given);
   }
 
   /** Returns the verdict for a write stored at {@code place}. */

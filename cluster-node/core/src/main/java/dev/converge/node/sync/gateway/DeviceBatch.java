@@ -194,7 +194,15 @@ final class DeviceBatch {
     verdicts.set(
         culprit,
         new Verdict(
-            refusal.name(), refusal.is(), null, refusal.rule(), why, null, 0, refusal.errors()));
+            refusal.name(),
+            refusal.is(),
+            null,
+            refusal.rule(),
+            why,
+            null,
+            0,
+            refusal.errors(),
+            refusal.code()));
     return verdicts;
   }
 

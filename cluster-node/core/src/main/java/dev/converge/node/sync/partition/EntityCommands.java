@@ -32,6 +32,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.HistoryGivenUpException;
 import dev.converge.pekko.OpenConflict;
+import dev.converge.pekko.RefusalCodes;
 import dev.converge.pekko.RequestReusedException;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
@@ -410,8 +411,10 @@ public final class EntityCommands implements Commands {
     if (cause instanceof CommandRefusedException
         || cause instanceof IllegalArgumentException
         || cause instanceof BadInputException) {
-      String rule = why.startsWith(Verdict.NOT_LOADED + ": ") ? Verdict.NOT_LOADED : COMMAND;
-      return Refusals.at(node, item, rule, why, finalTo);
+      String code = codeOf(cause);
+      String rule = RefusalCodes.NOT_LOADED.equals(code) ? Verdict.NOT_LOADED : COMMAND;
+      Verdict verdict = Refusals.at(node, item, rule, why, finalTo);
+      return verdict.is() == Verdict.Is.REFUSED ? verdict.withCode(code) : verdict;
     }
     if (cause instanceof EntityErasedException) {
       return Verdict.refused(item.name(), "erased", why);
@@ -436,6 +439,16 @@ public final class EntityCommands implements Commands {
     }
     // A commit that took too long may still succeed, but none starts before its context is here.
     return awaitsContext(node, partition, item).orElseGet(() -> undecided(item, why));
+  }
+
+  /** Returns the code that a type has named. Those written for 0.7.0 name one in their reason. */
+  private static @Nullable String codeOf(Throwable refusal) {
+    String code = RefusalCodes.of(refusal);
+    if (!code.equals(RefusalCodes.REFUSED)) {
+      return code;
+    }
+    boolean isNotLoaded = String.valueOf(refusal.getMessage()).startsWith("not-loaded: ");
+    return isNotLoaded ? RefusalCodes.NOT_LOADED : null;
   }
 
   /**

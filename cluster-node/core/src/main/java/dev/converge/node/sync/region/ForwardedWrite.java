@@ -140,7 +140,9 @@ record ForwardedWrite(
           TEXT.writeNullable(out, verdict.place());
           TEXT.writeNullable(out, verdict.rule());
           TEXT.writeNullable(out, verdict.why());
-          TEXT.writeNullable(out, verdict.conflict());
+          // A refusal has no conflict, and the devices behind a worker of 0.7.0 ignore it there.
+          TEXT.writeNullable(
+              out, verdict.is() == Verdict.Is.REFUSED ? verdict.code() : verdict.conflict());
           VIOLATIONS.write(out.writeVarint(verdict.after()), verdict.errors());
         });
   }
@@ -149,15 +151,22 @@ record ForwardedWrite(
     if (!in.readBoolean()) {
       return Optional.empty();
     }
+    Verdict.Is is = Verdict.Is.valueOf(in.readString());
+    String place = TEXT.readNullable(in);
+    String rule = TEXT.readNullable(in);
+    String why = TEXT.readNullable(in);
+    String detail = TEXT.readNullable(in);
+    boolean isRefused = is == Verdict.Is.REFUSED;
     return Optional.of(
         new Verdict(
             item.name(),
-            Verdict.Is.valueOf(in.readString()),
-            TEXT.readNullable(in),
-            TEXT.readNullable(in),
-            TEXT.readNullable(in),
-            TEXT.readNullable(in),
+            is,
+            place,
+            rule,
+            why,
+            isRefused ? null : detail,
             in.readVarint(),
-            VIOLATIONS.read(in)));
+            VIOLATIONS.read(in),
+            isRefused ? detail : null));
   }
 }

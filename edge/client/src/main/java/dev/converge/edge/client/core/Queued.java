@@ -4,6 +4,7 @@ import dev.converge.edge.client.core.value.Moment;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.pekko.SessionToken;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param rule the rule by which the write was refused or overridden, or null
  * @param why a human-readable reason, or null
  * @param conflict the id of its unresolved conflict, or null
+ * @param refusalCode the code with which the entity type has refused the write, or null
  * @param handling the options of the write
  */
 public record Queued(
@@ -50,6 +52,7 @@ public record Queued(
     @Nullable String rule,
     @Nullable String why,
     @Nullable String conflict,
+    @Nullable String refusalCode,
     Handling handling) {
   /** The size of {@code {}}, which no command has. */
   private static final int SCRUBBED = 2;
@@ -80,6 +83,7 @@ public record Queued(
         0,
         0,
         0,
+        null,
         null,
         null,
         null,
@@ -147,8 +151,26 @@ public record Queued(
 
   Queued withConflict(@Nullable String id) {
     return new Queued(
-        seq, name, entity, seen, schema, size, at, steady, status, isIn, place, tried, lastTry,
-        tries, notBefore, rule, why, id, handling);
+        seq,
+        name,
+        entity,
+        seen,
+        schema,
+        size,
+        at,
+        steady,
+        status,
+        isIn,
+        place,
+        tried,
+        lastTry,
+        tries,
+        notBefore,
+        rule,
+        why,
+        id,
+        refusalCode,
+        handling);
   }
 
   /** Marks the write as having had no effect, so there is nothing to show. */
@@ -165,8 +187,26 @@ public record Queued(
   /** Returns this write with an empty object in place of its command. */
   Queued scrubbed() {
     return new Queued(
-        seq, name, entity, seen, schema, SCRUBBED, at, steady, status, isIn, place, tried, lastTry,
-        tries, notBefore, rule, why, null, handling);
+        seq,
+        name,
+        entity,
+        seen,
+        schema,
+        SCRUBBED,
+        at,
+        steady,
+        status,
+        isIn,
+        place,
+        tried,
+        lastTry,
+        tries,
+        notBefore,
+        rule,
+        why,
+        null,
+        refusalCode,
+        handling);
   }
 
   boolean isScrubbed() {
@@ -188,6 +228,12 @@ public record Queued(
 
   Queued left(Status next, @Nullable String byRule, @Nullable String because) {
     return copy(name, next, false, null, tried, lastTry, tries, 0, byRule, because);
+  }
+
+  Queued withRefusalCode(@Nullable String code) {
+    return new Queued(
+        seq, name, entity, seen, schema, size, at, steady, status, isIn, place, tried, lastTry,
+        tries, notBefore, rule, why, conflict, code, handling);
   }
 
   Queued later(long next, int failures, @Nullable String because) {
@@ -217,8 +263,26 @@ public record Queued(
   /** Returns this write as made from another confirmed state. */
   Queued madeFrom(SessionToken state) {
     return new Queued(
-        seq, name, entity, state, schema, size, at, steady, status, isIn, place, tried, lastTry,
-        tries, notBefore, rule, why, conflict, handling);
+        seq,
+        name,
+        entity,
+        state,
+        schema,
+        size,
+        at,
+        steady,
+        status,
+        isIn,
+        place,
+        tried,
+        lastTry,
+        tries,
+        notBefore,
+        rule,
+        why,
+        conflict,
+        refusalCode,
+        handling);
   }
 
   Queued in(boolean isContained) {
@@ -257,6 +321,7 @@ public record Queued(
         newRule,
         newWhy,
         conflict,
+        Objects.equals(newRule, rule) ? refusalCode : null,
         handling);
   }
 }

@@ -69,7 +69,11 @@ final class ResponseHandler {
         }
       }
       case NONE -> step.put(write.ledToNothing(verdict.rule(), verdict.why()));
-      case REFUSED -> step.put(write.left(Status.REFUSED, verdict.rule(), reason(verdict)));
+      case REFUSED ->
+          step.put(
+              write
+                  .left(Status.REFUSED, verdict.rule(), reason(verdict))
+                  .withRefusalCode(verdict.code()));
       case RENAMED -> renamed(step, write);
       case WAIT -> {
         Queued waiting = Verdict.UNDECIDED.equals(verdict.rule()) ? write : write.notTaken(tried);

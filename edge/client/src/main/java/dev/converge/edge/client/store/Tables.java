@@ -103,6 +103,9 @@ final class Tables {
    */
   private static final int PART_BASE = 1_000;
 
+  /** The code of a refusal follows its rule in one column, for the same reason. */
+  private static final char BEFORE_CODE = ':';
+
   private Tables() {}
 
   static Map<Long, Batches.Position> readParts(SqlDatabase database) {
@@ -192,6 +195,13 @@ final class Tables {
   /** Decodes a row of {@link #READ_PENDING}. */
   static Queued write(Row row, Interner shared, StorageCipher cipher) {
     String priority = row.text(20);
+    Status status = Status.of(String.valueOf(row.text(11)));
+    String rule = row.text(17);
+    String code = null;
+    if (status == Status.REFUSED && rule != null && rule.indexOf(BEFORE_CODE) >= 0) {
+      code = rule.substring(rule.indexOf(BEFORE_CODE) + 1);
+      rule = rule.substring(0, rule.indexOf(BEFORE_CODE));
+    }
     return new Queued(
         row.number(1),
         new WriteName(shared.of(String.valueOf(row.text(2))), row.number(3)),
@@ -201,16 +211,17 @@ final class Tables {
         cipher.plainSize(row.number(6)),
         row.number(9),
         row.number(10),
-        Status.of(String.valueOf(row.text(11))),
+        status,
         row.number(12) != 0,
         row.text(13) == null ? null : shared.tokens.parse(row.text(13)),
         row.number(14),
         row.number(15),
         (int) row.number(16),
         0,
-        row.text(17),
+        rule,
         ContentColumn.WHY.decrypt(cipher, row.text(18), row.number(1)),
         row.text(19),
+        code,
         shared.of(
             new Handling(
                 priority == null ? Priority.NORMAL : Priority.valueOf(priority),
@@ -232,7 +243,7 @@ final class Tables {
       write.tried(),
       write.lastTry(),
       write.tries(),
-      write.rule(),
+      write.refusalCode() == null ? write.rule() : write.rule() + BEFORE_CODE + write.refusalCode(),
       ContentColumn.WHY.encrypt(cipher, write.why(), write.seq()),
       write.conflict(),
       write.seen().text(),

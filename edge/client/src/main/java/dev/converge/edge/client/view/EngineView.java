@@ -109,7 +109,10 @@ public final class EngineView<C, E, S> {
   public Look look(String id, @Nullable EntityState confirmed, List<JsonNode> commands) {
     Stack stack = stack(id, confirmed);
     List<@Nullable String> refusals = new ArrayList<>();
-    commands.forEach(command -> refusals.add(stack.add(command)));
+    for (JsonNode command : commands) {
+      Effect.Refuse<?> refusal = stack.add(command);
+      refusals.add(refusal == null ? null : refusal.reason());
+    }
     return new Look(stack.value(), refusals);
   }
 
@@ -230,16 +233,16 @@ public final class EngineView<C, E, S> {
      * @throws dev.converge.engine.fold.UserCodeException if its events cannot be folded, or the
      *     type's code threw an error
      */
-    public @Nullable String add(JsonNode json) {
+    public Effect.@Nullable Refuse<?> add(JsonNode json) {
       return add(json, true);
     }
 
     /** Works like {@link #add}, for a command that is in the queue already. */
-    public @Nullable String replay(JsonNode json) {
+    public Effect.@Nullable Refuse<?> replay(JsonNode json) {
       return add(json, false);
     }
 
-    private @Nullable String add(JsonNode json, boolean isNew) {
+    private Effect.@Nullable Refuse<?> add(JsonNode json, boolean isNew) {
       if (Decision.is(json)) {
         return null; // its effect depends on concurrent writes
       }
@@ -258,7 +261,7 @@ public final class EngineView<C, E, S> {
         }
       }
       if (effect instanceof Effect.Refuse<E> refuse) {
-        return refuse.reason();
+        return refuse;
       }
       String name = json.path("command").asText();
       awaitsFields =
@@ -277,6 +280,8 @@ public final class EngineView<C, E, S> {
         return entity.onCommand(state, command, () -> state);
       } catch (IllegalArgumentException e) {
         return Effect.refuse(String.valueOf(e.getMessage()));
+      } catch (CommandRefusedException e) {
+        return Effect.refuse(e.code(), String.valueOf(e.getMessage()));
       }
     }
 
