@@ -79,8 +79,8 @@ final class SimulatedNode {
   private record Author(EscrowState state, VersionVector version)
       implements CommandAuthor<EscrowState>, AuthorOnNode {
     @Override
-    public long trustedMillis() {
-      return 0;
+    public Now now() {
+      return new Now(0, 0);
     }
   }
 

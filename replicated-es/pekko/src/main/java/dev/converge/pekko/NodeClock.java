@@ -3,6 +3,7 @@ package dev.converge.pekko;
 import dev.converge.crdt.clock.HybridLogicalClock;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.pekko.replication.ClockLimit;
+import dev.converge.pekko.replication.ClockVote;
 import dev.converge.pekko.replication.HybridClock;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -10,6 +11,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * A node's hybrid logical clock. It is shared by all writers on the node and tracks the writes in
@@ -30,7 +32,9 @@ public final class NodeClock implements HybridClock {
   private volatile ClockLimit limit = ClockLimit.NONE;
   private volatile CompletableFuture<Boolean> compared = CompletableFuture.completedFuture(true);
 
-  /** The clock whose limit applies. */
+  private volatile Supplier<ClockVote> votes;
+
+  /** The clock whose limit and vote apply. */
   private volatile NodeClock limited = this;
 
   /** The pending writes in start order, which is also timestamp order. Guarded by itself. */
@@ -72,6 +76,17 @@ public final class NodeClock implements HybridClock {
   public NodeClock(LongSupplier wallMillis, LongSupplier nanos) {
     this.wallMillis = wallMillis;
     this.nanos = nanos;
+    this.votes = () -> ClockVote.alone(wallMillis.getAsLong());
+  }
+
+  @Override
+  public ClockVote vote() {
+    return limited.votes.get();
+  }
+
+  @Override
+  public void voteBy(Supplier<ClockVote> votes) {
+    this.votes = votes;
   }
 
   @Override

@@ -71,7 +71,11 @@ final class EntityCatalog implements Catalog {
     var partition = partitions.of(entity.id());
     long millis = partition.completeMillis();
     // Even a released member returns with its writes, and those would lose their files.
-    return partition.replicas().hasPendingTail() ? 0 : millis;
+    // A fast clock can have moved the final time.
+    return partition.replicas().hasPendingTail()
+            || partition.entities().clock().vote().isContested()
+        ? 0
+        : millis;
   }
 
   @Override

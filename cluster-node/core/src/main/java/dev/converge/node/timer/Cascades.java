@@ -21,7 +21,6 @@ import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.ThreadScheduler;
 import dev.converge.pekko.types.Keys;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -139,7 +138,7 @@ public final class Cascades implements AutoCloseable {
     private boolean mayRun() {
       return !Thread.currentThread().isInterrupted()
           && open.get(in.number()) == this
-          && in.clockProblem(Instant.ofEpochMilli(wallMillis.getAsLong())) == null;
+          && !in.vote().isContested();
     }
 
     /** Visits keys until the visitor returns false. An entity that fails does not stop the rest. */

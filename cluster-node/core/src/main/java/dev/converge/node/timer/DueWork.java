@@ -22,7 +22,7 @@ interface DueWork {
   }
 
   /** Checks the entity's state, and runs the commands that are due. Never fails. */
-  CompletionStage<Firing.Attempt> attempt(Partition partition, DueTimer entry, Instant now);
+  CompletionStage<Firing.Attempt> attempt(PartitionTimers in, DueTimer entry, Instant now);
 
   /**
    * Returns the result of an attempt if the entity still has its due time. For an attempt of which

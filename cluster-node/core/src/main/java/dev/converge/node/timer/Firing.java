@@ -135,7 +135,8 @@ record Firing<C, E, S>(EntityType<C, E, S> type, EntityTimer<C, S> timer, IndexD
   }
 
   @Override
-  public CompletionStage<Attempt> attempt(Partition partition, DueTimer entry, Instant now) {
+  public CompletionStage<Attempt> attempt(PartitionTimers in, DueTimer entry, Instant now) {
+    Partition partition = in.partition;
     try {
       EntityRef<C, E, S> ref = partition.entities().get(type, entry.id());
       long finalMillis = partition.completeMillis();

@@ -4,9 +4,8 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.peer.PeerStatus;
+import dev.converge.pekko.replication.ClockVote;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,16 +16,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * An open partition as the timers see it: its members, and whether it has caught up with them. A
  * node that fired at once after an outage would repeat every firing that it missed, and ignore
- * every cancellation. Used on the timer thread only.
+ * every cancellation. Its own state is confined to the timer thread.
  */
 final class PartitionTimers {
   private static final Duration CATCH_UP = Duration.ofSeconds(10);
 
   /** After this, firing on an old state is better than a broken link that stops all timers. */
   private static final Duration GIVE_UP = Duration.ofMinutes(5);
-
-  /** The skew up to which clocks agree, in addition to the round trip to the peer. */
-  private static final long CLOCK_TOLERANCE_MILLIS = 5_000;
 
   final Partition partition;
 
@@ -40,6 +36,9 @@ final class PartitionTimers {
    * The ids of the indexes whose {@linkplain IdleTimers#MARK marks} were read, or are being read.
    */
   final Set<String> marksRead = new HashSet<>();
+
+  /** Set if the timers are expiries and purges. */
+  @Nullable WriteWatch writes;
 
   private final long connectMillis;
   private final Executor thread;
@@ -87,32 +86,27 @@ final class PartitionTimers {
     return set.voters().stream().map(ReplicaId::name).filter(name -> !name.equals(self)).toList();
   }
 
-  /** Returns why this node's time must not fire timers; null if it may. */
-  @Nullable String clockProblem(Instant now) {
+  ClockVote vote() {
+    return partition.entities().clock().vote();
+  }
+
+  /** Explains why a vote does not confirm this node's clock. */
+  String doubt(ClockVote vote) {
+    return vote.doubt(partition.id()::nodeName);
+  }
+
+  /** Returns the members that are neither reachable nor released, by their nodes' names. */
+  List<String> missingMembers() {
+    ReplicaSet set = partition.replicas().set();
     Map<String, PeerStatus> status = partition.link().status();
-    List<String> peers = peers();
-    List<String> behind = new ArrayList<>();
-    List<String> ahead = new ArrayList<>();
-    for (String name : peers) {
-      PeerStatus peer = status.get(name);
-      if (peer == null || !peer.isUp()) {
-        continue;
-      }
-      long tolerance = CLOCK_TOLERANCE_MILLIS + Math.max(0, peer.roundTripMillis());
-      // The measured skew follows a jump of this clock only after seconds, too late for a timer.
-      long theirs = partition.link().timeAt(name).orElse(now.toEpochMilli());
-      if (now.toEpochMilli() - theirs > tolerance) {
-        behind.add(partition.id().nodeName(name));
-      } else if (peer.clockSkewMillis() > tolerance) {
-        ahead.add(partition.id().nodeName(name));
-      }
-    }
-    if (!TimerRules.isClockOutvoted(behind.size(), ahead.size(), peers.size() + 1)) {
-      return null;
-    }
-    boolean isFast = behind.size() > ahead.size();
-    return "timers are paused on this node, because its clock is %s the clocks of %s; correct it"
-        .formatted(isFast ? "ahead of" : "behind", String.join(", ", isFast ? behind : ahead));
+    return set == null
+        ? List.of()
+        : set.voters().stream()
+            .map(ReplicaId::name)
+            .filter(name -> !name.equals(self()) && !isUp(status, name))
+            .filter(name -> !partition.replicas().isReleased(name))
+            .map(partition.id()::nodeName)
+            .toList();
   }
 
   /** Returns whether timers may fire, and takes the next step towards that. */

@@ -19,12 +19,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
 /**
  * The expiry or the purge of one type. Unlike a timer's command, it has no request id, which would
- * outlast the entity. It runs only if the entity has had no event since its due time was checked.
+ * outlast the entity. It runs only if the entity has had no event since its due time was checked,
+ * and the clocks of a majority prove that this time has passed. That time counts from the entity's
+ * last write as {@link WriteTimes} dates it.
  *
  * @param awaitsFloor whether it waits until no write can be concurrent with the entity's events
  */
@@ -76,22 +80,28 @@ record StageFiring<C, E, S>(
   }
 
   @Override
-  public CompletionStage<Attempt> attempt(Partition partition, DueTimer entry, Instant now) {
+  public CompletionStage<Attempt> attempt(PartitionTimers in, DueTimer entry, Instant now) {
     return completedFuture(entry.id())
-        .thenCompose(id -> run(partition, id, now))
+        .thenCompose(id -> run(in, id, now))
         .exceptionally(error -> Result.failed(error, "", entry.time()))
         .thenApply(Attempt::of);
   }
 
-  private CompletionStage<Result> run(Partition partition, String id, Instant now) {
+  private CompletionStage<Result> run(PartitionTimers in, String id, Instant now) {
+    Partition partition = in.partition;
+    WriteWatch writes = Objects.requireNonNull(in.writes);
     EntityRef<C, E, S> ref = partition.entities().get(type, id);
     // Before the state, which then has every event that is concurrent with one below this floor.
     VersionVector floor = partition.replicas().frontier().floor();
-    Instant trusted = Instant.ofEpochMilli(partition.entities().clock().trustedMillis());
+
     return ref.get(ReadLevel.session(SessionToken.of(partition.database().held())), null)
         .thenCompose(
             read -> {
-              Instant due = due(read).orElse(null);
+              OptionalLong written = writes.writtenBy(read);
+              if (written.isEmpty()) {
+                return result(Outcome.MOVED, now);
+              }
+              Instant due = due(read, written.getAsLong()).orElse(null);
               if (read.parked() > 0) {
                 String why = "it has events that this node's code cannot read; upgrade this node";
                 return completedFuture(
@@ -100,7 +110,7 @@ record StageFiring<C, E, S>(
               if (due == null) {
                 return result(Outcome.CANCELLED, now);
               }
-              if (due.isAfter(now) || due.isAfter(trusted) || !isReady(partition)) {
+              if (due.isAfter(now) || !mayDelete(in, due)) {
                 return result(Outcome.MOVED, due);
               }
               if (awaitsFloor && !floor.covers(read.token().positions())) {
@@ -111,13 +121,25 @@ record StageFiring<C, E, S>(
               return ref.conflicts()
                   .thenCompose(
                       open ->
-                          open.isEmpty() ? fire(ref, read, due) : result(Outcome.CANCELLED, due));
+                          open.isEmpty()
+                              ? fire(in, ref, read, due)
+                              : result(Outcome.CANCELLED, due));
             });
   }
 
-  private CompletionStage<Result> fire(EntityRef<C, E, S> ref, EntityAnswer<S> read, Instant due) {
+  private boolean mayDelete(PartitionTimers in, Instant due) {
+    return in.vote().proves(due.isBefore(Instant.EPOCH) ? 0 : due.toEpochMilli())
+        && in.missingMembers().isEmpty()
+        && isReady(in.partition);
+  }
+
+  /** Checks again on the entity's thread, because the command may have waited. */
+  private CompletionStage<Result> fire(
+      PartitionTimers in, EntityRef<C, E, S> ref, EntityAnswer<S> read, Instant due) {
     return ref.runIf(
-            present -> present.version().equals(read.version()), stage.command(), RunOptions.LOCAL)
+            present -> present.version().equals(read.version()) && mayDelete(in, due),
+            stage.command(),
+            RunOptions.LOCAL)
         .thenCompose(
             done -> result(done.written().isEmpty() ? Outcome.REJECTED : Outcome.FIRED, due));
   }
@@ -126,10 +148,10 @@ record StageFiring<C, E, S>(
     return completedFuture(new Result(outcome, "", due, null));
   }
 
-  private Optional<Instant> due(EntityAnswer<S> read) {
+  private Optional<Instant> due(EntityAnswer<S> read, long writtenMillis) {
     return read.version().isEmpty()
         ? Optional.empty()
-        : stage.due().apply(read.state(), Instant.ofEpochMilli(read.time().millis()));
+        : stage.due().apply(read.state(), Instant.ofEpochMilli(writtenMillis));
   }
 
   @Override
@@ -141,7 +163,7 @@ record StageFiring<C, E, S>(
         .get(ReadLevel.local(), null)
         .thenApply(
             read ->
-                due(read)
+                due(read, read.time().millis())
                     .filter(due -> !due.isAfter(now))
                     .map(due -> new Result(attempted.outcome(), "", due, attempted.cause())));
   }

@@ -43,6 +43,11 @@ public final class TimerIndexes {
     return firings.isEmpty();
   }
 
+  /** Returns whether these are expiries and purges, which need proof of the time. */
+  boolean deletes() {
+    return firings.stream().anyMatch(StageFiring.class::isInstance);
+  }
+
   List<DueWork> all() {
     return List.copyOf(firings);
   }

@@ -35,8 +35,8 @@ final class TimerLog {
     }
   }
 
-  void clockPaused(String why, long nowMillis) {
-    if (isTime("", "", "clock", nowMillis)) {
+  void paused(String why, long nowMillis) {
+    if (isTime("", "", "paused", nowMillis)) {
       LOG.warn("{}", why);
     }
   }

@@ -77,17 +77,6 @@ final class TimerRules {
   }
 
   /**
-   * Returns whether a majority of the members has clocks that are all behind this node's, or all
-   * ahead of it. Clocks that merely differ from each other never pause the node in the middle.
-   *
-   * @param behind the reachable members whose clock is behind by more than the tolerance
-   * @param members includes this node
-   */
-  static boolean isClockOutvoted(long behind, long ahead, int members) {
-    return Math.max(behind, ahead) > members / 2;
-  }
-
-  /**
    * Returns when to try a timer again if its entity gets no new events; empty for never. Failures
    * back off by the time that the timer is overdue, which doubles the delay without a counter.
    *

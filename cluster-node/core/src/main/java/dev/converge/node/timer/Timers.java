@@ -8,6 +8,7 @@ import dev.converge.node.metrics.TimerMetrics;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.replication.ClockVote;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
@@ -90,7 +91,8 @@ public final class Timers implements AutoCloseable {
     }
     partitions.onOpen(
         partition -> {
-          run(() -> opened(partition));
+          WriteWatch writes = timers.deletes() ? WriteWatch.start(partition) : null;
+          run(() -> opened(partition, writes));
           partition.onClose(() -> run(() -> closed(partition)));
         });
     int count = partitions.layout().count();
@@ -106,12 +108,12 @@ public final class Timers implements AutoCloseable {
     }
   }
 
-  private void opened(Partition partition) {
+  private void opened(Partition partition, @Nullable WriteWatch writes) {
     long connectMillis = settings.takeoverDelay().toMillis();
     queue.pause(partition.id().number());
-    open.put(
-        partition.id().number(),
-        new PartitionTimers(partition, connectMillis, thread, thread.millis()));
+    PartitionTimers in = new PartitionTimers(partition, connectMillis, thread, thread.millis());
+    in.writes = writes;
+    open.put(in.number(), in);
   }
 
   private void closed(Partition partition) {
@@ -127,9 +129,18 @@ public final class Timers implements AutoCloseable {
     int active = 0;
     String clockProblem = null;
     for (PartitionTimers one : open.values()) {
-      String problem = one.clockProblem(now());
-      clockProblem = problem == null ? clockProblem : problem;
-      if (!one.prepare(thread.millis()) || problem != null) {
+      boolean isPrepared = one.prepare(thread.millis());
+      ClockVote vote = one.vote();
+      if (isPrepared && one.writes != null) {
+        one.writes.tick(one.reachablePeers(), thread.millis());
+      }
+      String pause = pause(one, vote);
+      if (pause != null && vote.isContested()) {
+        clockProblem = pause;
+      } else if (pause != null && isPrepared) {
+        log.paused(pause, thread.millis());
+      }
+      if (!isPrepared || pause != null || (one.writes != null && !one.writes.isKnown())) {
         queue.pause(one.number());
         continue;
       }
@@ -141,6 +152,25 @@ public final class Timers implements AutoCloseable {
     idle.check(thread.millis(), this::stillDue, thread);
     int expected = placement.expected(open.size(), partitions);
     report(expected - active, clockProblem);
+  }
+
+  /**
+   * Returns why nothing may fire; null if it may. A timer needs only a clock that is not outvoted,
+   * so that it fires at an isolated node too.
+   */
+  private static @Nullable String pause(PartitionTimers in, ClockVote vote) {
+    if (in.writes == null) {
+      return vote.isOutvoted() ? "timers are paused on this node, because " + in.doubt(vote) : null;
+    }
+    String paused = "expiries and purges are paused on this node, because ";
+    if (!vote.isConfirmed()) {
+      return paused + in.doubt(vote);
+    }
+    List<String> missing = in.missingMembers();
+    return missing.isEmpty()
+        ? null
+        : "%sit cannot reach %s; they resume when every member is reachable or released"
+            .formatted(paused, String.join(", ", missing));
   }
 
   private CompletionStage<Optional<Firing.Result>> stillDue(DueTimer due, Firing.Result result) {
@@ -158,7 +188,7 @@ public final class Timers implements AutoCloseable {
     List<StuckWork.Alarm> alarms = new ArrayList<>(failing.alarms());
     idle.alarms().limit(StuckWork.MOST_OF_A_KIND - alarms.size()).forEach(alarms::add);
     if (clockProblem != null) {
-      log.clockPaused(clockProblem, thread.millis());
+      log.paused(clockProblem, thread.millis());
       alarms.add(new StuckWork.Alarm(AlarmKind.TIMERS_PAUSED, null, clockProblem));
     }
     metrics.backlog(overdue, paused, failing.size(), alarms);
@@ -241,7 +271,7 @@ public final class Timers implements AutoCloseable {
     Instant now = now();
     // The clock may have jumped since the last read.
     Optional<Region.Hold> hold =
-        in == null || in.clockProblem(now) != null
+        in == null || pause(in, in.vote()) != null
             ? Optional.empty()
             : placement.hold(due.partition());
     if (in == null || hold.isEmpty()) {
@@ -250,7 +280,7 @@ public final class Timers implements AutoCloseable {
     }
     timers
         .of(due)
-        .attempt(in.partition, due, now)
+        .attempt(in, due, now)
         .thenComposeAsync(attempt -> settle(due, attempt), thread)
         .whenComplete((done, error) -> hold.get().close())
         .whenCompleteAsync(

@@ -23,15 +23,6 @@ class TimerRulesTest {
     }
   }
 
-  @Test
-  void onlyAMajorityOnOneSideOutvotesAClock() {
-    assertThat(TimerRules.isClockOutvoted(2, 0, 3)).isTrue();
-    assertThat(TimerRules.isClockOutvoted(0, 3, 5)).isTrue();
-    assertThat(TimerRules.isClockOutvoted(1, 1, 3)).isFalse();
-    assertThat(TimerRules.isClockOutvoted(1, 0, 2)).isFalse();
-    assertThat(TimerRules.isClockOutvoted(2, 0, 4)).isFalse();
-  }
-
   private static final List<String> NODES = List.of("node-1", "node-2", "node-3");
   private static final Instant NOW = Instant.parse("2027-01-01T00:00:00Z");
 

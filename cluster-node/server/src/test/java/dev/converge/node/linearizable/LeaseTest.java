@@ -108,7 +108,7 @@ class LeaseTest {
   }
 
   @Test
-  void aHolderRenewsByItselfUntilANodeWithAWrongClockGivesTheLeaseAway() {
+  void aHolderRenewsByItselfAndANodeWithAWrongClockCannotGiveTheLeaseAway() {
     CompletableFuture<Throwable> loss = new CompletableFuture<>();
     var lease = first.lease("renewed", "ada", Duration.ofSeconds(10));
     HeldLease held = done(lease.acquire(loss::complete)).orElseThrow();
@@ -118,16 +118,17 @@ class LeaseTest {
     assertThat(acquire(second, "renewed", "bob")).isEmpty();
 
     LEAD.set(11_000);
-    HeldLease next = acquire(second, "renewed", "bob").orElseThrow();
-    assertThat(done(loss)).hasMessageContaining("lost: ");
-    assertThat(held.isHeld()).isFalse();
+    var atWrongNode = cluster.node(2).entities().get(LeaseType.TYPE, "renewed");
+    assertThatThrownBy(() -> done(atWrongNode.run(new LeaseType.Acquire("bob", 10_000), PATIENT)))
+        .hasMessageContaining("seconds ahead of the clocks of");
+    assertThat(held.isHeld()).isTrue();
+
+    // A release needs no clock.
+    done(atWrongNode.run(new LeaseType.Release(held.token()), PATIENT));
+    assertThat(done(loss)).hasMessageContaining("no longer held");
+    HeldLease next = acquire(first, "renewed", "ada").orElseThrow();
+    assertThat(next.token()).isGreaterThan(held.token());
     done(next.release());
-    // Node 1 is behind the time in that token.
-    HeldLease last = acquire(first, "renewed", "ada").orElseThrow();
-    assertThat(List.of(held.token(), next.token(), last.token()))
-        .isSorted()
-        .doesNotHaveDuplicates();
-    done(last.release());
   }
 
   @Test

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * {@code lease}: a lock that expires unless its holder renews it, after Gray and Cheriton (1989),
  * with a fencing token like the sequencers of Chubby (Burrows, 2006). The type is linearizable, so
  * each acquisition has a greater token than the one before, whatever the clocks show. Clocks decide
- * only when a lease may be taken from its holder.
+ * only when a lease may be taken from its holder: it lasts from the latest time that a majority of
+ * them allows, and has expired only by the earliest.
  */
 public final class LeaseType
     implements HostedType<LeaseType.Command, LeaseType.State, LeaseType.State> {
@@ -96,13 +97,13 @@ public final class LeaseType
     @Override
     public Effect<State> onCommand(State state, Command command, CommandAuthor<State> author) {
       return author instanceof AuthorOnNode node
-          ? decide(state, command, node.trustedMillis())
+          ? decide(state, command, node)
           : onCommand(state, command);
     }
 
-    private static Effect<State> decide(State state, Command command, long now) {
+    private static Effect<State> decide(State state, Command command, AuthorOnNode node) {
       if (command instanceof Acquire acquire) {
-        return acquire(state, acquire, now);
+        return acquire(state, acquire, node.now());
       }
       long token = command instanceof Renew renew ? renew.token() : ((Release) command).token();
       if (token != state.token() || (state.owner() == null && command instanceof Renew)) {
@@ -111,28 +112,27 @@ public final class LeaseType
       } else if (command instanceof Release) {
         return state.owner() == null ? Effect.none() : Effect.persist(free(token));
       }
-      // A node with a slow clock must not shorten the lease.
-      long expiresAt = Math.max(state.expiresAt(), now + state.durationMillis());
+      long expiresAt = Math.max(state.expiresAt(), node.now().latest() + state.durationMillis());
       return Effect.persist(new State(state.owner(), token, state.durationMillis(), expiresAt));
     }
 
-    private static Effect<State> acquire(State state, Acquire acquire, long now) {
+    private static Effect<State> acquire(State state, Acquire acquire, AuthorOnNode.Now now) {
       long millis = acquire.durationMillis();
       if (acquire.owner().isEmpty() || acquire.owner().length() > MAX_CHARACTERS) {
         return Effect.refuse("a lease needs an owner of 1 to " + MAX_CHARACTERS + " characters");
       } else if (millis < MIN_MILLIS || millis > MAX_MILLIS) {
         return Effect.refuse(
             "the duration of a lease must be from " + MIN_MILLIS + " to " + MAX_MILLIS + " ms");
-      } else if (state.owner() != null && now < state.expiresAt()) {
+      } else if (state.owner() != null && now.earliest() < state.expiresAt()) {
         return Effect.refuse(
             HELD,
             "held: the lease expires in "
-                + (state.expiresAt() - now)
+                + (state.expiresAt() - now.earliest())
                 + " ms unless its holder renews it; retry later");
       }
       // With the time, tokens also keep growing after the restore of an older backup.
-      long token = Math.max(state.token() + 1, now);
-      return Effect.persist(new State(acquire.owner(), token, millis, now + millis));
+      long token = Math.max(state.token() + 1, now.latest());
+      return Effect.persist(new State(acquire.owner(), token, millis, now.latest() + millis));
     }
 
     @Override

@@ -152,7 +152,7 @@ final class Incarnation {
             confirmations,
             () -> over(LostEventRecovery.AS_RETIRED));
     this.disk = new DiskCheck(context);
-    this.clock = new ClockCheck(context);
+    this.clock = new ClockCheck(context, this::set);
     this.losses = new LostLogs(context);
     this.lostTails = new LostTails(context);
     this.audit = new LogAudit(context, peers, this::roster);

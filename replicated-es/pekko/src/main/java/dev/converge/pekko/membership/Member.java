@@ -286,7 +286,8 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
         && Math.abs(now - agedMillis) >= context.settings.floorInterval().toMillis()
         && epochs.isActive()
         && refusesWrites() == null
-        && reachesMajority()) {
+        && reachesMajority()
+        && !context.clock.vote().isContested()) {
       agedMillis = now;
       floors.tick(frontiers.now().stable());
       frontiers.tick(context.clock.now(), context.clock.trustedMillis(), progress.applied());

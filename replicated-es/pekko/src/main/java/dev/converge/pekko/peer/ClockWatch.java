@@ -1,7 +1,6 @@
 package dev.converge.pekko.peer;
 
-import dev.converge.pekko.replication.LinkSide;
-import java.util.Arrays;
+import dev.converge.pekko.replication.PeerClock;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -62,20 +61,20 @@ final class ClockWatch {
     heardAt = monotonic;
   }
 
-  /** Returns the peer's time by its last message alone; null without samples. */
-  LinkSide.@Nullable PeerTime last(long monotonic) {
-    return heard == 0
-        ? null
-        : new LinkSide.PeerTime(
-            offsets[(int) ((heard - 1) % SAMPLES)] + monotonic, monotonic - heardAt);
-  }
-
   /**
-   * Returns what to add to the monotonic clock to get the peer's time; empty without samples.
-   * Unlike {@link #skew}, this shows a jump of this node's own wall clock at once.
+   * Returns the peer's clock; null without samples. Unlike {@link #skew}, this does not depend on
+   * this node's wall clock, so a comparison shows a jump of that at once.
    */
-  OptionalLong offset() {
-    return Arrays.stream(offsets, 0, (int) Math.min(heard, SAMPLES)).max();
+  @Nullable PeerClock read(long monotonic, long roundTrip) {
+    if (heard == 0) {
+      return null;
+    }
+    long last = offsets[(int) ((heard - 1) % SAMPLES)];
+    long quickest = last;
+    for (int i = 0; i < Math.min(heard, SAMPLES); i++) {
+      quickest = Math.max(quickest, offsets[i]);
+    }
+    return new PeerClock(last + monotonic, quickest + monotonic, roundTrip, monotonic - heardAt);
   }
 
   boolean isOff() {

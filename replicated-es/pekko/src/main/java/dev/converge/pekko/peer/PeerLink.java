@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.LinkSide;
 import dev.converge.pekko.replication.MembershipSide;
+import dev.converge.pekko.replication.PeerClock;
 import dev.converge.pekko.replication.PeerException;
 import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.trace.WriteTraces;
@@ -17,6 +18,7 @@ import dev.converge.pekko.wire.PeerMessage;
 import dev.converge.pekko.wire.PeerMessageCodec;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +84,10 @@ public final class PeerLink implements LinkSide, AutoCloseable {
   private volatile boolean closed;
   private volatile Map<String, PeerStatus> status = Map.of();
   private volatile Set<String> reconnecting = Set.of();
-  private volatile Map<String, Long> clockOffsets = Map.of();
+
+  /** The clocks of the peers that are up, as they would have read at monotonic time 0. */
+  private volatile Map<String, PeerClock> clocks = Map.of();
+
   private final LongSupplier monotonicMillis;
 
   /**
@@ -191,11 +196,14 @@ public final class PeerLink implements LinkSide, AutoCloseable {
     machine.tick();
     Map<String, PeerStatus> all = new TreeMap<>();
     machine.peers().forEach(peer -> all.put(peer.name, PeerStatus.of(peer)));
-    Map<String, Long> offsets = new TreeMap<>();
-    machine
-        .peers()
-        .forEach(peer -> peer.clock.offset().ifPresent(it -> offsets.put(peer.name, it)));
-    clockOffsets = offsets;
+    Map<String, PeerClock> up = new HashMap<>();
+    for (Peer peer : machine.peers()) {
+      PeerClock clock = peer.peering.isUp() ? clockOf(peer, 0) : null;
+      if (clock != null) {
+        up.put(peer.name, clock);
+      }
+    }
+    clocks = up;
     reconnecting =
         all.values().stream()
             .filter(peer -> !peer.isUp() && machine.isReachable(peer.name()))
@@ -454,9 +462,21 @@ public final class PeerLink implements LinkSide, AutoCloseable {
   }
 
   @Override
-  public @Nullable PeerTime timeOf(String peer) {
+  public @Nullable PeerClock timeOf(String peer) {
     Peer found = machine.peer(peer);
-    return found == null ? null : found.clock.last(machine.now());
+    return found == null ? null : clockOf(found, machine.now());
+  }
+
+  private @Nullable PeerClock clockOf(Peer peer, long monotonic) {
+    return peer.clock.read(monotonic, transport.load(peer.name).roundTrip());
+  }
+
+  @Override
+  public Map<String, PeerClock> clocks() {
+    Map<String, PeerClock> now = new HashMap<>(clocks);
+    long monotonic = monotonicMillis.getAsLong();
+    now.replaceAll((peer, clock) -> clock.after(monotonic));
+    return now;
   }
 
   @Override
@@ -553,17 +573,6 @@ public final class PeerLink implements LinkSide, AutoCloseable {
     return known == null || known.replica() == null
         ? OptionalLong.empty()
         : OptionalLong.of(known.clockSkewMillis());
-  }
-
-  /**
-   * Estimates a peer's present time, in milliseconds since 1970, without this node's wall clock. It
-   * is low by the transit time of a message. Empty if the peer was never heard.
-   */
-  public OptionalLong timeAt(String peer) {
-    Long offset = clockOffsets.get(peer);
-    return offset == null
-        ? OptionalLong.empty()
-        : OptionalLong.of(offset + monotonicMillis.getAsLong());
   }
 
   /** Returns each peer's status by name, at most one tick old. Unmodifiable. */

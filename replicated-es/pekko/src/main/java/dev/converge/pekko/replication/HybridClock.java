@@ -2,6 +2,7 @@ package dev.converge.pekko.replication;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** The node's clock, as replication and the entities read it. Thread-safe. */
 public interface HybridClock {
@@ -14,7 +15,15 @@ public interface HybridClock {
   /** Sets how far the wall clock is trusted. */
   void limit(ClockLimit limit);
 
-  /** Returns the wall clock's time as far as it is trusted, for deciding that data has expired. */
+  /** Compares the wall clock with those of the members, at this moment. */
+  ClockVote vote();
+
+  /** Sets the source of {@link #vote}, which any thread may call. */
+  void voteBy(Supplier<ClockVote> votes);
+
+  /**
+   * Returns the wall clock's time, unless it is far ahead. A deletion also needs a {@link #vote}.
+   */
   default long trustedMillis() {
     return limit().apply(wallMillis().getAsLong());
   }

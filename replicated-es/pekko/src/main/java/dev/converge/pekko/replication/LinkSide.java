@@ -3,6 +3,7 @@ package dev.converge.pekko.replication;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -39,16 +40,11 @@ public interface LinkSide {
     return false;
   }
 
-  /**
-   * A peer's wall clock.
-   *
-   * @param millis its present time, extrapolated by the local monotonic clock
-   * @param ageMillis how long ago the peer reported it
-   */
-  record PeerTime(long millis, long ageMillis) {}
-
   /** Returns a peer's wall clock; null if the peer was never heard. */
-  @Nullable PeerTime timeOf(String peer);
+  @Nullable PeerClock timeOf(String peer);
+
+  /** Returns the wall clocks of the peers that are up, in a new map. Any thread may call it. */
+  Map<String, PeerClock> clocks();
 
   /** Sends a message about the set of replicas; it may be lost. */
   void send(String peer, byte[] message);

@@ -6,6 +6,7 @@ import dev.converge.engine.frontier.Promise;
 import dev.converge.pekko.membership.codec.JoinCodec;
 import dev.converge.pekko.replication.LinkSide;
 import dev.converge.pekko.replication.MembershipSide;
+import dev.converge.pekko.replication.PeerClock;
 import dev.converge.pekko.replication.PeerException;
 import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.LogRow;
@@ -244,10 +245,22 @@ final class SimLink implements LinkSide {
   }
 
   @Override
-  public @Nullable PeerTime timeOf(String name) {
+  public @Nullable PeerClock timeOf(String name) {
     Peer peer = peer(name);
     long now = world.now() / SimWorld.MS;
-    return peer.clockAt < 0 ? null : new PeerTime(now + peer.clockOffset, now - peer.clockAt);
+    long time = now + peer.clockOffset;
+    return peer.clockAt < 0 ? null : new PeerClock(time, time, 0, now - peer.clockAt);
+  }
+
+  @Override
+  public Map<String, PeerClock> clocks() {
+    Map<String, PeerClock> all = new TreeMap<>();
+    for (String name : peers()) {
+      if (isReachable(name) && timeOf(name) != null) {
+        all.put(name, timeOf(name));
+      }
+    }
+    return all;
   }
 
   static boolean isSame(LogRow a, LogRow b) {

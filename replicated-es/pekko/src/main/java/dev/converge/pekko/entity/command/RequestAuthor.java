@@ -3,7 +3,10 @@ package dev.converge.pekko.entity.command;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.CommandUser;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.replication.ClockVote;
 import dev.converge.pekko.types.AuthorOnNode;
+import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.types.NamedRequest;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -24,8 +27,15 @@ abstract class RequestAuthor<S>
   }
 
   @Override
-  public long trustedMillis() {
-    return live.clock().trustedMillis();
+  public Now now() {
+    ClockVote vote = live.clock().vote();
+    if (!vote.isConfirmed()) {
+      throw new EntityUnavailableException(
+          "this node cannot tell the time for %s, because %s, or use another node"
+              .formatted(Keys.shown(live.kind().type().key(live.id())), vote.doubt(name -> name)),
+          null);
+    }
+    return new Now(vote.earliest(), vote.latest());
   }
 
   @Override
