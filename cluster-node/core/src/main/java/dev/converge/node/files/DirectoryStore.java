@@ -1,6 +1,7 @@
 package dev.converge.node.files;
 
 import dev.converge.pekko.EntityKey;
+import dev.converge.pekko.platform.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
@@ -8,6 +9,7 @@ import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -62,8 +64,15 @@ public final class DirectoryStore implements FileStore {
     } catch (NoSuchFileException e) {
       temporary = moveIn(key.entity(), content); // another process removed the empty folder
     }
-    EntityDirectories.publish(temporary, path(key));
-    folders.flush(key.entity());
+    boolean isNew = !Files.exists(path(key));
+    try {
+      folders.flush(key.entity());
+      DurableFiles.publish(temporary, path(key), StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      // A retry would find the file, and take it for durable.
+      Files.deleteIfExists(isNew && !Files.exists(temporary) ? path(key) : temporary);
+      throw e;
+    }
   }
 
   /** Moves a file under a temporary name, because a move between file systems is not atomic. */

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.crdt.platform.Sha256;
 import dev.converge.pekko.EntityKey;
+import dev.converge.pekko.platform.DurableFiles;
 import dev.converge.pekko.platform.PrivateFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -14,11 +14,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 
 /**
@@ -55,7 +55,8 @@ final class EntityDirectories {
     Path name = folder.resolve(NAME_FILE);
     if (!Files.exists(name)) {
       PrivateFiles.directory(folder);
-      publish(Files.writeString(PrivateFiles.file(temporaryIn(folder)), entity.toString()), name);
+      Path temporary = Files.writeString(PrivateFiles.file(temporaryIn(folder)), entity.toString());
+      DurableFiles.publish(temporary, name, StandardCopyOption.ATOMIC_MOVE);
     }
     return folder;
   }
@@ -64,24 +65,10 @@ final class EntityDirectories {
     return folder.resolve(UUID.randomUUID() + TEMPORARY);
   }
 
-  /** Flushes a file, and renames it atomically. */
-  static void publish(Path temporary, Path target) throws IOException {
-    try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-      file.force(true);
-    }
-    Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-  }
-
-  /** Makes the names in an entity's folder durable, and the folder's own. */
-  void flush(EntityKey entity) {
-    Path folder = of(entity);
-    for (Path directory : List.of(folder, folder.resolve(".."), root)) {
-      try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-        channel.force(true);
-      } catch (IOException e) {
-        // Windows cannot open a directory.
-      }
-    }
+  /** Makes the name of an entity's folder durable, and those of the folders above it. */
+  void flush(EntityKey entity) throws IOException {
+    DurableFiles.syncName(of(entity));
+    DurableFiles.syncName(Objects.requireNonNull(of(entity).getParent()));
   }
 
   List<Entry> entries(EntityKey entity) throws IOException {

@@ -4,6 +4,7 @@ import dev.converge.node.backup.BackupContents;
 import dev.converge.node.backup.BackupException;
 import dev.converge.node.cli.common.Addresses;
 import dev.converge.node.cli.common.CommandFailedException;
+import dev.converge.pekko.platform.DurableFiles;
 import dev.converge.pekko.platform.PrivateFiles;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -123,10 +124,11 @@ final class BackupCommand implements Callable<Integer> {
       throw e;
     }
     try {
-      Files.move(part, file);
+      DurableFiles.publish(part, file);
     } catch (IOException e) {
       throw new CommandFailedException(
-          "The backup in " + part + " is complete, but cannot be renamed: " + e);
+          ("The backup is complete, but could not be stored safely as " + file + ": " + e)
+              + (". Check the disk, delete that file or " + part + ", and repeat the backup."));
     }
     say(file + " contains " + contents.shown() + ".");
   }

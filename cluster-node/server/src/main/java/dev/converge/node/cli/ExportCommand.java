@@ -7,6 +7,7 @@ import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.cli.transfer.Endpoint;
 import dev.converge.node.cli.transfer.Exporter;
 import dev.converge.node.cli.transfer.FileFormat;
+import dev.converge.pekko.platform.DurableFiles;
 import dev.converge.pekko.platform.PrivateFiles;
 import java.io.BufferedWriter;
 import java.io.FileDescriptor;
@@ -113,7 +114,7 @@ final class ExportCommand implements Callable<Integer> {
       try (Writer writer = Files.newBufferedWriter(PrivateFiles.file(part), UTF_8)) {
         exporter.writeTo(writer, chosenFormat(), hasBom);
       }
-      Files.move(part, file);
+      DurableFiles.publish(part, file);
     } finally {
       Files.deleteIfExists(part);
     }

@@ -2,7 +2,7 @@ package dev.converge.pekko.journal;
 
 import dev.converge.pekko.journal.database.SetupException;
 import dev.converge.pekko.journal.database.SqliteBackend;
-import dev.converge.pekko.journal.history.JournalArchive;
+import dev.converge.pekko.platform.DurableFiles;
 import dev.converge.pekko.platform.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,7 +57,7 @@ public record DatabaseFile(Path folder, String name) {
   public void moveTo(DatabaseFile target) throws IOException {
     SqliteBackend.move(path(), target.path());
     for (Path entry : List.of(target.folder, target.path(), path())) {
-      JournalArchive.flushDirectoryOf(entry);
+      DurableFiles.syncName(entry);
     }
   }
 }

@@ -6,6 +6,7 @@ import dev.converge.pekko.platform.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -66,7 +67,13 @@ public final class DeviceFolder {
     deleteAll(folder, "edge\\.db");
     deleteAll(folder, "edge\\.db-(wal|shm|journal)");
     deleteAll(folder, "edge\\.key(\\.part)?");
-    DurableFiles.syncName(new File(folder, DATABASE).toPath());
+    try {
+      DurableFiles.syncName(new File(folder, DATABASE).toPath());
+    } catch (NoSuchFileException neverCreated) {
+      // There was nothing to delete.
+    } catch (IOException e) {
+      throw new StoreException("the deletion of the files in " + folder + " is not durable", e);
+    }
   }
 
   private static void wipeAttachments(File root) {

@@ -1,9 +1,9 @@
 package dev.converge.pekko.journal.database;
 
+import dev.converge.pekko.platform.DurableFiles;
 import dev.converge.pekko.threads.SerialExecutor;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -90,18 +90,6 @@ public final class FileScrubber implements AutoCloseable {
     }
   }
 
-  /**
-   * Flushes the drive's cache, which on macOS only a channel does. It opens the directory, since an
-   * interrupt would close the file's channel, and so release the locks.
-   */
-  private static void flushDrive(String path) {
-    try (FileChannel directory = FileChannel.open(Path.of(path).resolveSibling("."))) {
-      directory.force(true);
-    } catch (IOException e) {
-      LOG.debug("cannot flush the directory of {}, as on Windows", path, e);
-    }
-  }
-
   private void run(CompletableFuture<Void> done) throws SQLException, IOException {
     String path;
     try (Connection connection = writing.source().getConnection()) {
@@ -118,7 +106,8 @@ public final class FileScrubber implements AutoCloseable {
         pause = step(pass);
         open.getFD().sync();
         if (pass.isDone()) {
-          flushDrive(path);
+          // On macOS, only this empties the drive's cache.
+          DurableFiles.syncName(Path.of(path));
           done.complete(null);
         }
       } while (!isStopping(pause) && !pass.isDone());

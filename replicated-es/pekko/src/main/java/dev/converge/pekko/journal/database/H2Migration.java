@@ -1,13 +1,11 @@
 package dev.converge.pekko.journal.database;
 
 import dev.converge.pekko.journal.database.Backend.Schema;
-import java.io.File;
+import dev.converge.pekko.platform.DurableFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -123,12 +121,12 @@ final class H2Migration {
       copy(schema);
       Path aside = aside();
       Files.move(old, aside, StandardCopyOption.ATOMIC_MOVE);
-      sync(folder);
+      DurableFiles.syncName(aside);
       LOG.info("migration from H2 to {} is complete; {} can be deleted", file, aside);
     }
     if (!Files.exists(file) && Files.exists(complete)) {
       Files.move(complete, file, StandardCopyOption.ATOMIC_MOVE);
-      sync(folder);
+      DurableFiles.syncName(file);
     }
     if (!Files.exists(file)) {
       try (Connection connection = SqliteBackend.open(file, new Properties())) {
@@ -162,9 +160,7 @@ final class H2Migration {
       Files.deleteIfExists(part); // its room may be what is missing
       throw e;
     }
-    sync(part);
-    Files.move(part, complete, StandardCopyOption.ATOMIC_MOVE);
-    sync(folder);
+    DurableFiles.publish(part, complete, StandardCopyOption.ATOMIC_MOVE);
   }
 
   /** Must run before any other use of a new file; the driver applies its setting too late. */
@@ -222,18 +218,5 @@ final class H2Migration {
     return found.equals(old)
         || (H2_FILE.matcher(found.getFileName().toString()).matches()
             && (location.equals(folder) || folder.resolve("attic").equals(location.getParent())));
-  }
-
-  /** Flushes a file's contents or a folder's entries to disk. */
-  private static void sync(Path path) throws IOException {
-    // Windows cannot flush a folder, and flushes a file only if it is open for writing.
-    boolean isWindows = File.separatorChar == '\\';
-    if (isWindows && Files.isDirectory(path)) {
-      return;
-    }
-    try (FileChannel channel =
-        FileChannel.open(path, isWindows ? StandardOpenOption.WRITE : StandardOpenOption.READ)) {
-      channel.force(true);
-    }
   }
 }

@@ -12,6 +12,7 @@ import dev.converge.pekko.journal.row.EntryColumns;
 import dev.converge.pekko.journal.row.ExportCodec;
 import dev.converge.pekko.journal.row.RowChecksum;
 import dev.converge.pekko.journal.row.RowKind;
+import dev.converge.pekko.platform.DurableFiles;
 import dev.converge.pekko.platform.PrivateFiles;
 import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventHead;
@@ -24,7 +25,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -138,8 +138,8 @@ public final class JournalArchive implements AutoCloseable {
         Path path = folder.resolve(name);
         open = FileChannel.open(PrivateFiles.newFile(path), StandardOpenOption.WRITE);
         file = open;
-        flushDirectoryOf(folder);
-        flushDirectoryOf(path);
+        DurableFiles.syncName(folder);
+        DurableFiles.syncName(path);
         return open;
       }
     }
@@ -253,20 +253,9 @@ public final class JournalArchive implements AutoCloseable {
         channel.force(true);
       }
       Files.move(anew, old, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      flushDirectoryOf(old);
+      DurableFiles.syncName(old);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot erase from " + old, e);
-    }
-  }
-
-  /** Makes the name of a file or directory durable. */
-  public static void flushDirectoryOf(Path entry) throws ClosedByInterruptException {
-    try (FileChannel directory = FileChannel.open(entry.toAbsolutePath().resolveSibling(""))) {
-      directory.force(true);
-    } catch (ClosedByInterruptException e) {
-      throw e;
-    } catch (IOException e) {
-      // Windows and some file systems cannot flush directories.
     }
   }
 
