@@ -191,6 +191,19 @@ class ConnectorTest {
   }
 
   @Test
+  void aTransactionOutlastsTheServersLimitForThem() throws SQLException {
+    boolean hasLimit =
+        Integer.parseInt(server.sql("SHOW server_version_num").getFirst()) >= 170_000;
+    if (hasLimit) {
+      server.set("transaction_timeout", "1s");
+    }
+    try (Connection connection = Servers.connect(address)) {
+      connection.setAutoCommit(false);
+      assertThat(query(connection, "SELECT 'held' FROM pg_sleep(1.5)")).isEqualTo("held");
+    }
+  }
+
+  @Test
   void otherSettingsOfSynchronousCommitAreKeptAndAReloadCannotTurnItOff() throws SQLException {
     for (String value : List.of("remote_apply", "local", "on")) {
       server.set("synchronous_commit", value);

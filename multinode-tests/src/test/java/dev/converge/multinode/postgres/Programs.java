@@ -32,6 +32,11 @@ final class Programs {
 
   static Path find(String program) {
     List<Path> directories = new ArrayList<>();
+    // A server on the PATH takes precedence over the system's.
+    Stream.of(System.getenv("PATH").split(":"))
+        .map(Path::of)
+        .filter(it -> Files.isExecutable(it.resolve("initdb")))
+        .forEach(directories::add);
     try (Stream<Path> versions = Files.list(Path.of("/usr/lib/postgresql"))) {
       versions.sorted(Comparator.reverseOrder()).forEach(it -> directories.add(it.resolve("bin")));
     } catch (IOException e) {

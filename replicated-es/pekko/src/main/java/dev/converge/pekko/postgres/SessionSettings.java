@@ -86,6 +86,9 @@ final class SessionSettings {
     // keeps a reload of the server's configuration from lowering it.
     sql.append(", CASE WHEN current_setting('synchronous_commit') IN ('off', 'on') THEN ")
         .append(set("synchronous_commit", "on", isLocal));
+    // From version 17 on, this limit would end the session of a region's lock, or of a restore.
+    sql.append(" END, CASE WHEN current_setting('transaction_timeout', true) IS NOT NULL THEN ")
+        .append(set("transaction_timeout", "0", isLocal));
     // Only a warning tells that a commit has not reached the standby.
     sql.append(" END, CASE WHEN current_setting('client_min_messages') = 'error' THEN ")
         .append(set("client_min_messages", "warning", isLocal));
