@@ -119,7 +119,7 @@ public record JwtConfig(
   }
 
   /** Returns whether signing keys may be fetched from a URL: with TLS, or from this machine. */
-  public static boolean isTrusted(URI url) {
+  private static boolean isTrusted(URI url) {
     return url.getHost() != null
         && ("https".equals(url.getScheme())
             || ("http".equals(url.getScheme())

@@ -22,6 +22,7 @@ import org.bouncycastle.openssl.PEMEncryptedKeyPair;
 import org.bouncycastle.openssl.PEMException;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.openssl.X509TrustedCertificateBlock;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
 
@@ -29,18 +30,21 @@ import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
  * A certificate, its key and the trusted CA certificates, read from PEM files and validated
  * together, so that a half-rotated set is rejected.
  *
+ * <p>For Converge's own modules; not part of the API.
+ *
  * @param chain the certificate, then its intermediate certificates
  * @param key its private key
  * @param authorities the trusted CA certificates
  */
-record KeyFiles(List<X509Certificate> chain, PrivateKey key, List<X509Certificate> authorities) {
+public record KeyFiles(
+    List<X509Certificate> chain, PrivateKey key, List<X509Certificate> authorities) {
   /**
    * Reads the files.
    *
    * @throws IOException if one of them cannot be read or they do not fit together; says which, and
    *     what to do
    */
-  static KeyFiles read(TlsConfig files) throws IOException {
+  public static KeyFiles read(TlsConfig files) throws IOException {
     List<X509Certificate> chain = certificates(files.certificate());
     PrivateKey key = key(files.key());
     List<X509Certificate> authorities = certificates(files.authorities());
@@ -78,7 +82,10 @@ record KeyFiles(List<X509Certificate> chain, PrivateKey key, List<X509Certificat
 
   private static List<Object> parts(Path file) throws IOException {
     List<Object> parts = new ArrayList<>();
-    try (PEMParser parser = new PEMParser(new StringReader(Utf8Files.readSecret(file)))) {
+    // The parser sees a block only at the start of a line, and files are often joined with cat.
+    try (PEMParser parser =
+        new PEMParser(
+            new StringReader(Utf8Files.readSecret(file).replace("-----BEGIN ", "\n-----BEGIN ")))) {
       for (Object part = parser.readObject(); part != null; part = parser.readObject()) {
         parts.add(part);
       }
@@ -94,7 +101,7 @@ record KeyFiles(List<X509Certificate> chain, PrivateKey key, List<X509Certificat
   }
 
   /** Returns all certificates of a PEM file; at least one. */
-  static List<X509Certificate> certificates(Path file) throws IOException {
+  public static List<X509Certificate> certificates(Path file) throws IOException {
     JcaX509CertificateConverter converter = new JcaX509CertificateConverter();
     List<X509Certificate> found = new ArrayList<>();
     parse(
@@ -102,6 +109,8 @@ record KeyFiles(List<X509Certificate> chain, PrivateKey key, List<X509Certificat
         part -> {
           if (part instanceof X509CertificateHolder holder) {
             found.add(converter.getCertificate(holder));
+          } else if (part instanceof X509TrustedCertificateBlock trusted) {
+            found.add(converter.getCertificate(trusted.getCertificateHolder()));
           }
         });
     if (found.isEmpty()) {
@@ -111,7 +120,7 @@ record KeyFiles(List<X509Certificate> chain, PrivateKey key, List<X509Certificat
   }
 
   /** Returns the first private key of a PEM file. */
-  static PrivateKey key(Path file) throws IOException {
+  public static PrivateKey key(Path file) throws IOException {
     JcaPEMKeyConverter converter = new JcaPEMKeyConverter();
     List<PrivateKey> found = new ArrayList<>();
     parse(

@@ -119,22 +119,25 @@ public final class NodeTls implements ConnectionTls {
   public void configure(boolean hasPeers, Config settings) {
     own.setForPeers(hasPeers);
     try {
-      forHttp =
-          settings.hasPath(HTTP_CERTIFICATE)
-              ? new WatchedKeys(httpFiles(settings), () -> {})
-              : null;
+      Optional<TlsConfig> http = httpFiles(files, settings);
+      forHttp = http.isPresent() ? new WatchedKeys(http.get(), () -> {}) : null;
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException("converge.security.tls: " + e.getMessage(), e);
     }
   }
 
-  private TlsConfig httpFiles(Config settings) {
-    return new TlsConfig(
-        ConfiguredPath.resolve(null, settings.getString(HTTP_CERTIFICATE)).toPath(),
-        ConfiguredPath.resolve(null, settings.getString(HTTP_KEY)).toPath(),
-        files.authorities(),
-        files.reload(),
-        Set.of());
+  /** Returns the files of the second certificate, for HTTP, if the settings name one. */
+  public static Optional<TlsConfig> httpFiles(TlsConfig files, Config settings) {
+    if (!settings.hasPath(HTTP_CERTIFICATE)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new TlsConfig(
+            ConfiguredPath.resolve(null, settings.getString(HTTP_CERTIFICATE)).toPath(),
+            ConfiguredPath.resolve(null, settings.getString(HTTP_KEY)).toPath(),
+            files.authorities(),
+            files.reload(),
+            Set.of()));
   }
 
   /** Returns whether there is a second certificate, for HTTP. */

@@ -129,4 +129,14 @@ class KeyFilesTest {
       assertThat(read).isEqualTo(key);
     }
   }
+
+  @Test
+  void certificatesThatWereJoinedWithoutALineBreakAreAllRead() throws IOException {
+    String first = Files.readString(folder.resolve("ca.crt")).strip();
+    String second = Files.readString(folder.resolve("node-1.crt"));
+    for (String between : List.of("", " ", "\n\uFEFF", "\r\n  ")) {
+      Path joined = Files.writeString(folder.resolve("joined.crt"), first + between + second);
+      assertThat(KeyFiles.certificates(joined)).as("joined by '%s'", between).hasSize(2);
+    }
+  }
 }

@@ -50,7 +50,8 @@ import picocli.CommandLine.Spec;
       "Validate a node's configuration file and its database.",
       "Reports each error with its key, file and line, and exits with code 1 if the file"
           + " is invalid. Access rules and schemas are compiled, and the data that lifetimes would"
-          + " remove is described. No node is started.",
+          + " remove is described. Certificates, keys and the tokens file are read; one that is"
+          + " absent is reported as not checked. No node is started.",
       "PostgreSQL servers are checked too, without changing them. The exit code is 1 if the node"
           + " could not start with them. A server that cannot be reached is reported as not"
           + " checked, and does not affect the exit code."
@@ -89,6 +90,13 @@ final class ConfigCommand implements Callable<Integer> {
     List<String> exposed = Exposure.problems(node, NodeSettings.complete(loaded.raw()), true);
     if (!exposed.isEmpty()) {
       exposed.forEach(it -> out.println("Error: " + node.name() + " cannot start: " + it + "."));
+      out.flush();
+      return 1;
+    }
+    List<Finding> credentials = CredentialCheck.run(node, NodeSettings.complete(loaded.raw()));
+    credentials.forEach(finding -> out.println(label(finding) + finding.text()));
+    if (has(credentials, Finding.Kind.ERROR)) {
+      out.println(node.name() + " cannot start with these files.");
       out.flush();
       return 1;
     }

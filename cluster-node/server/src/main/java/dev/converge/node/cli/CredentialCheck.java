@@ -1,0 +1,63 @@
+package dev.converge.node.cli;
+
+import com.typesafe.config.Config;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.TlsConfig;
+import dev.converge.node.security.KeyFiles;
+import dev.converge.node.security.NodeTls;
+import dev.converge.node.security.access.TokensFile;
+import dev.converge.node.storage.Finding;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Reads a node's certificates, keys and tokens as its start would. */
+final class CredentialCheck {
+  private final Set<Finding> findings = new LinkedHashSet<>();
+
+  private interface Reading {
+    void run() throws IOException;
+  }
+
+  private CredentialCheck() {}
+
+  static List<Finding> run(NodeConfig node, Config raw) {
+    CredentialCheck check = new CredentialCheck();
+    node.tls().ifPresent(check::tls);
+    node.tls().flatMap(files -> NodeTls.httpFiles(files, raw)).ifPresent(check::tls);
+    node.access().tokensFile().ifPresent(file -> check.read(file, () -> new TokensFile(file)));
+    return List.copyOf(check.findings);
+  }
+
+  private void tls(TlsConfig files) {
+    boolean hasCertificate =
+        read(files.certificate(), () -> KeyFiles.certificates(files.certificate()));
+    boolean hasKey = read(files.key(), () -> KeyFiles.key(files.key()));
+    if (read(files.authorities(), () -> KeyFiles.certificates(files.authorities()))
+        && hasCertificate
+        && hasKey) {
+      read(files.key(), () -> KeyFiles.read(files));
+    }
+  }
+
+  /** Returns whether the file is usable. It may be absent, as secrets are outside a deployment. */
+  private boolean read(Path file, Reading reading) {
+    if (Files.notExists(file)) {
+      findings.add(
+          new Finding(
+              Finding.Kind.UNCHECKED,
+              file + " does not exist here, so it was not checked. The node needs it to start."));
+      return false;
+    }
+    try {
+      reading.run();
+      return true;
+    } catch (IOException | IllegalStateException e) {
+      findings.add(new Finding(Finding.Kind.ERROR, String.valueOf(e.getMessage())));
+      return false;
+    }
+  }
+}

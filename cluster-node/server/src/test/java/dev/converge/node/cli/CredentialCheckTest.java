@@ -1,0 +1,65 @@
+package dev.converge.node.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.node.security.CertificateAuthority;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What {@code converge config --check} says about the files of keys and tokens. */
+@Tag("integration")
+class CredentialCheckTest {
+  @TempDir Path folder;
+
+  @BeforeEach
+  void issue() throws IOException {
+    CertificateAuthority authority = CertificateAuthority.in(folder);
+    authority.issueNode("a", List.of("127.0.0.1"));
+    authority.issueNode("b", List.of("127.0.0.2"));
+    Files.writeString(folder.resolve("empty"), "");
+    Files.writeString(folder.resolve("garbage"), "this is not a token\n");
+  }
+
+  private String check(int exitCode, String setting) throws IOException {
+    String settings =
+        "converge.node.name = a\nconverge.security {\n"
+            + "tls { certificate = @a.crt, key = @a.key, authorities = @ca.crt }\n"
+            + (setting + "\n}");
+    Path file = folder.resolve("node.conf");
+    Files.writeString(
+        file, settings.replace("@", '"' + folder.toString().replace('\\', '/') + "/\""));
+    return TestCli.run(exitCode, "config", "--check", file);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          tls.key = @empty                                         | contains no PEM private key
+          tls.key = @b.key                                         | does not match
+          tls.authorities = @garbage                               | contains no PEM certificate
+          tls { http-certificate = @b.crt, http-key = @a.key }     | does not match
+          tokens-file = @garbage                                   | security.tokens-file
+          tls.key = @empty, tls.authorities = @nowhere             | contains no PEM private key
+          """)
+  void aFileThatWouldStopTheStartIsAnError(String setting, String cause) throws IOException {
+    assertThat(check(1, setting)).contains("Error: ", cause).doesNotContain("is valid");
+  }
+
+  @Test
+  void anAbsentFileIsReportedAsNotChecked() throws IOException {
+    assertThat(check(0, "")).contains("is valid: a").doesNotContain("not checked");
+    assertThat(check(0, "tls.key = @nowhere.key, tokens-file = @tokens"))
+        .contains(
+            "nowhere.key does not exist here, so it was not checked", "tokens does not exist");
+  }
+}
