@@ -209,6 +209,25 @@ class DataViewsTest {
   }
 
   @Test
+  void aLevelOfMoreNodesThanThereAreFailsAsInPekkoButItsChangeIsKept() {
+    Key<GCounter> key = GCounterKey.create("too-many");
+    TestProbe<Object> probe = kits.get(0).createTestProbe();
+    WriteTo four = new WriteTo(4, LIMIT);
+
+    tell(
+        0,
+        new Update<>(
+            key, GCounter.create(), four, probe.ref().narrow(), it -> it.increment(node, 1)));
+    probe.expectMessage(new UpdateTimeout<>(key));
+    tell(0, new Get<>(key, new ReadFrom(4, LIMIT), probe.ref().narrow()));
+    probe.expectMessage(new GetFailure<>(key));
+    tell(0, new Get<>(key, new Replicator.ReadMajority(LIMIT, 4), probe.ref().narrow()));
+    probe.expectMessage(new GetSuccess<>(key, GCounter.create().increment(node, 1)));
+    tell(0, new Replicator.Delete<>(key, four, probe.ref().narrow()));
+    probe.expectMessage(new Replicator.DeleteFailure<>(key));
+  }
+
+  @Test
   void aBurstBeyondTheStoresLimitIsAppliedInOrder() {
     Key<GCounter> key = GCounterKey.create("burst");
     TestProbe<GetResponse<GCounter>> probe = kits.get(0).createTestProbe();

@@ -38,4 +38,11 @@ final class Levels {
   private static Consistency atLeast(int nodes, int replicas, Duration timeout) {
     return nodes <= replicas / 2 + 1 ? Consistency.majority(timeout) : Consistency.all(timeout);
   }
+
+  /** Returns whether a level asks for more nodes than there are, so that it cannot be met. */
+  static boolean exceeds(Object level, int replicas) {
+    return level instanceof WriteTo to
+        ? to.n() > replicas
+        : level instanceof ReadFrom from && from.n() > replicas;
+  }
 }

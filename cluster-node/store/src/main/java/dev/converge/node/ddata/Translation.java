@@ -122,11 +122,12 @@ final class Translation<A extends ReplicatedData, V extends CausalCrdt<V>> {
 
   // An outcome is a response of the store's replicator, or the exception that prevented one.
 
-  Replicator.UpdateResponse<A> updated(Object outcome) {
-    if (outcome instanceof UpdateSuccess) {
+  /** Translates an outcome; {@code isMet} is false if the request asked for too many nodes. */
+  Replicator.UpdateResponse<A> updated(Object outcome, boolean isMet) {
+    if (outcome instanceof UpdateSuccess && isMet) {
       return new Replicator.UpdateSuccess<>(key);
     }
-    if (outcome instanceof UpdateTimeout) {
+    if (outcome instanceof UpdateSuccess || outcome instanceof UpdateTimeout) {
       return new Replicator.UpdateTimeout<>(key);
     }
     // Many programs ignore the response, and Pekko accepts some updates that the store refuses.
@@ -137,7 +138,10 @@ final class Translation<A extends ReplicatedData, V extends CausalCrdt<V>> {
         : new Replicator.StoreFailure<>(key);
   }
 
-  Replicator.GetResponse<A> read(Object outcome) {
+  Replicator.GetResponse<A> read(Object outcome, boolean isMet) {
+    if (!isMet) {
+      return new Replicator.GetFailure<>(key);
+    }
     if (outcome instanceof GetSuccess<?> found) {
       return new Replicator.GetSuccess<>(key, view(found.get(stored)));
     }
@@ -151,11 +155,11 @@ final class Translation<A extends ReplicatedData, V extends CausalCrdt<V>> {
     return new Replicator.GetFailure<>(key);
   }
 
-  Replicator.DeleteResponse<A> deleted(Object outcome) {
-    if (outcome instanceof DeleteSuccess) {
+  Replicator.DeleteResponse<A> deleted(Object outcome, boolean isMet) {
+    if (outcome instanceof DeleteSuccess && isMet) {
       return new Replicator.DeleteSuccess<>(key);
     }
-    if (outcome instanceof DeleteFailure) {
+    if (outcome instanceof DeleteSuccess || outcome instanceof DeleteFailure) {
       return new Replicator.DeleteFailure<>(key);
     }
     warn(outcome);

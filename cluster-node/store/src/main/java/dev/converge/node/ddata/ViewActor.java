@@ -168,25 +168,33 @@ final class ViewActor {
           outcome -> existence.set(Existence.of(outcome)));
     }
     Consistency level = Levels.of(update.writeConsistency(), replicas);
+    boolean isMet = !Levels.exceeds(update.writeConsistency(), replicas);
     ask(
         update.key(),
         true,
         level,
         (same, replyTo) ->
             to.update(update, Objects.requireNonNull(existence.get()), level, replyTo),
-        respond(level, update.replyTo(), to::updated));
+        respond(level, update.replyTo(), outcome -> to.updated(outcome, isMet)));
   }
 
   private <A extends ReplicatedData> void get(Get<A> get) {
     Translation<A, ?> to = translation(get.key());
     Consistency level = Levels.of(get.consistency(), replicas);
-    ask(get.key(), false, level, to::get, respond(level, get.replyTo(), to::read));
+    boolean isMet = !Levels.exceeds(get.consistency(), replicas);
+    ask(get.key(), false, level, to::get, respond(level, get.replyTo(), it -> to.read(it, isMet)));
   }
 
   private <A extends ReplicatedData> void delete(Delete<A> delete) {
     Translation<A, ?> to = translation(delete.key());
     Consistency level = Levels.of(delete.consistency(), replicas);
-    ask(delete.key(), true, level, to::delete, respond(level, delete.replyTo(), to::deleted));
+    boolean isMet = !Levels.exceeds(delete.consistency(), replicas);
+    ask(
+        delete.key(),
+        true,
+        level,
+        to::delete,
+        respond(level, delete.replyTo(), it -> to.deleted(it, isMet)));
   }
 
   private boolean isLocal(Consistency level) {
