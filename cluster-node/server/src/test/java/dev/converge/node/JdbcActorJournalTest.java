@@ -87,6 +87,11 @@ class JdbcActorJournalTest {
   }
 
   private static List<String> restore(LoadedConfig target, Path backup) throws Exception {
+    return restore(target, backup, false);
+  }
+
+  private static List<String> restore(LoadedConfig target, Path backup, boolean dropsActors)
+      throws Exception {
     List<String> notices = new ArrayList<>();
     BackupContents contents = BackupContents.check(backup);
     OfflineRestore.run(
@@ -97,6 +102,7 @@ class JdbcActorJournalTest {
         backup,
         contents,
         null,
+        dropsActors,
         notices::add);
     return notices;
   }
@@ -123,10 +129,9 @@ class JdbcActorJournalTest {
                           .statusCode()
                       == 200);
     }
-    assertThat(restore(config("plain", ""), backup))
-        .singleElement()
-        .asString()
-        .contains("not restored");
+    LoadedConfig plain = config("plain", "");
+    assertThatThrownBy(() -> restore(plain, backup)).hasMessageContaining("--without-actors");
+    assertThat(restore(plain, backup, true)).singleElement().asString().contains("not restored");
 
     LoadedConfig target = inNewDatabase("target");
     assertThat(restore(target, backup)).isEmpty();

@@ -49,11 +49,13 @@ final class ActorParts {
   /** Restores a JDBC journal, or says why it does not. It decides at the first page. */
   static final class JdbcRestore implements BackupPart.Pages, AutoCloseable {
     private final Optional<DatabaseAddress> server;
+    private final boolean dropsActors;
     private final Consumer<String> notices;
     private boolean hasBegun;
     private JdbcActorBackup.@Nullable Restore restore;
 
-    JdbcRestore(Optional<DatabaseAddress> server, Consumer<String> notices) {
+    JdbcRestore(Optional<DatabaseAddress> server, boolean dropsActors, Consumer<String> notices) {
+      this.dropsActors = dropsActors;
       this.server = server;
       this.notices = notices;
     }
@@ -71,9 +73,12 @@ final class ActorParts {
 
     private void begin() throws IOException {
       if (server.isEmpty()) {
-        notices.accept(
-            "The backup's persistent actors are not restored, because they need a region or"
-                + " converge.actors.journal = jdbc.");
+        if (!dropsActors) {
+          throw new IOException(
+              "the backup has persistent actors, which need a region or converge.actors.journal ="
+                  + " jdbc; configure one, or pass --without-actors, and restore again");
+        }
+        notices.accept("The backup's persistent actors are not restored.");
         return;
       }
       try {

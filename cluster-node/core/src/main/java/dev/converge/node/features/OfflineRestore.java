@@ -103,14 +103,15 @@ public final class OfflineRestore {
       BackupContents backup,
       @Nullable Instant until)
       throws StartupException, IOException {
-    return run(node, region, ConfigFactory.empty(), layout, file, backup, until, LOG::warn);
+    return run(node, region, ConfigFactory.empty(), layout, file, backup, until, false, LOG::warn);
   }
 
   /**
    * Works likewise, and also finds the JDBC journal of a plain node's persistent actors.
    *
    * @param raw the configuration that {@code node} is from
-   * @param notices is told of data that is not restored
+   * @param dropsActors whether to go on if the node has no journal for the JDBC actors
+   * @param notices receives a warning for data that is not restored
    */
   public static BackupRestorer.Report run(
       NodeConfig node,
@@ -120,6 +121,7 @@ public final class OfflineRestore {
       Path file,
       BackupContents backup,
       @Nullable Instant until,
+      boolean dropsActors,
       Consumer<String> notices)
       throws StartupException, IOException {
     Optional<DatabaseAddress> server = ActorParts.jdbcServer(node, region.isPresent(), raw);
@@ -131,7 +133,8 @@ public final class OfflineRestore {
         (journals, files) -> {
           try (RestoredStore store = region.isPresent() ? divided(node, layout) : whole(node);
               JournalDatabase root = layout.isPartitioned() ? NodeStorage.openRoot(node) : null;
-              ActorParts.JdbcRestore jdbc = new ActorParts.JdbcRestore(server, notices)) {
+              ActorParts.JdbcRestore jdbc =
+                  new ActorParts.JdbcRestore(server, dropsActors, notices)) {
             Optional<Path> shared = region.map(RegionSettings::sharedDir);
             Map<Part, BackupPart.Pages> parts = new EnumMap<>(Part.class);
             parts.put(Part.COLD_TELEMETRY, ColdBackup.restoreTo(node, shared, layout, until));

@@ -75,6 +75,11 @@ final class RestoreFromCommand implements Callable<Integer> {
   private @Nullable String until;
 
   @Option(
+      names = "--without-actors",
+      description = "Leave out the persistent actors of a JDBC journal if this node has none.")
+  private boolean dropsActors;
+
+  @Option(
       names = "--partitions",
       paramLabel = "N",
       description =
@@ -121,6 +126,7 @@ final class RestoreFromCommand implements Callable<Integer> {
               file,
               backup,
               moment,
+              dropsActors,
               this::say);
       say(
           "Restored: "
