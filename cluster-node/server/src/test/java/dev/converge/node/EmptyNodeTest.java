@@ -64,6 +64,7 @@ class EmptyNodeTest {
             "/v1/entities/counter/a/export",
             "/v1/feed?type=counter",
             "/v1/devices",
+            "/v1/telemetry/sensor",
             "/v1/backup",
             "/v1/data/a",
             "/v1/data");

@@ -3,8 +3,6 @@ package dev.converge.node.telemetry;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.storage.NodeStorage;
-import dev.converge.pekko.entity.LocalRef;
-import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.region.Region;
@@ -45,9 +43,6 @@ public sealed class ColdLocations {
     return ColdLock.NONE;
   }
 
-  /** Checks that no other process can have archived and compacted rows that were just read. */
-  void requireCurrent(ReplicaLog log) {}
-
   Path root(PartitionId partition) {
     return node.edge()
         .telemetry()
@@ -80,12 +75,6 @@ public sealed class ColdLocations {
     @Override
     ColdLock lock(PartitionId partition) {
       return ColdLock.in(shared, partition.number());
-    }
-
-    /** The next host knows nothing of open queries, and may have compacted their rows. */
-    @Override
-    void requireCurrent(ReplicaLog log) {
-      LocalRef.requireConfirmed(log);
     }
 
     /** Refuses a worker that would answer queries without the files that it wrote as a node. */

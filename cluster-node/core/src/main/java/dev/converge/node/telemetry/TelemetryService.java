@@ -9,6 +9,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.Partitions;
+import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.journal.BackupPart;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.platform.PrivateFiles;
@@ -89,7 +90,7 @@ public final class TelemetryService implements AutoCloseable {
             partition -> {
               Path root = cold.root(partition.id());
               PrivateFiles.restrict(root);
-              HotSegments.Journal journal = journalOf(partition.database(), cold);
+              HotSegments.Journal journal = journalOf(partition.database());
               service.attach(
                   partition,
                   new TelemetryTiers(journal, root, config, telemetry.schemas(), wallMillis),
@@ -107,12 +108,13 @@ public final class TelemetryService implements AutoCloseable {
     return Optional.empty();
   }
 
-  private static HotSegments.Journal journalOf(JournalDatabase log, ColdLocations cold) {
+  private static HotSegments.Journal journalOf(JournalDatabase log) {
     return new HotSegments.Journal(
         log.self().toString(),
         (key, after, maxRows) -> {
           List<LogRow> rows = log.entityRows(key, after, maxRows);
-          cold.requireCurrent(log);
+          // Another host may have compacted these rows, or this node may not have its data yet.
+          LocalRef.requireConfirmed(log);
           return rows;
         },
         key -> BaseSnapshot.of(log.checkpoints(key)));

@@ -15,6 +15,7 @@ public final class StoreCondition {
   private volatile @Nullable String suspension;
   private volatile Supplier<List<Replicas>> replicas = List::of;
   private volatile boolean isOnServer;
+  private volatile boolean hasJoined;
   private volatile BooleanSupplier isSplit = () -> false;
   private volatile Supplier<@Nullable String> refusal = () -> null;
 
@@ -71,16 +72,21 @@ public final class StoreCondition {
   }
 
   void checkRead() {
-    List<Replicas> open = replicas.get();
-    requireMembership(open);
-    if (isOnServer && open.stream().anyMatch(Replicas::isCheckingForLostCommits)) {
+    requireMembership();
+    if (isOnServer && replicas.get().stream().anyMatch(Replicas::isCheckingForLostCommits)) {
       throw new StoreDatabaseException(
           "the store's database may have lost commits, and is not recovered yet; retry, or use another node");
     }
   }
 
-  private static void requireMembership(List<Replicas> open) {
-    if (!open.isEmpty() && open.stream().allMatch(it -> it.set() == null)) {
+  private void requireMembership() {
+    if (hasJoined) {
+      return;
+    }
+    List<Replicas> open = replicas.get();
+    if (open.stream().anyMatch(it -> it.set() != null)) {
+      hasJoined = true;
+    } else if (!open.isEmpty()) {
       throw new StoreDatabaseException(
           "this node does not belong to a replica set yet; use another node, or start all nodes of a new cluster");
     }
@@ -97,7 +103,7 @@ public final class StoreCondition {
 
   /** Throws if nothing can be saved. The database's own error is for operators, not for callers. */
   void checkRemoval() {
-    requireMembership(replicas.get());
+    requireMembership();
     String why = refusal.get();
     if (why != null) {
       throw new StoreDatabaseException(why);
