@@ -19,6 +19,7 @@ data class Secret(private val total: Int = 0, val text: String = "") { fun plus(
 data class Priced(val price: Cents, val earlier: List<Cents>)
 data class Paired(val pair: Pair<String, Int>, val count: UInt)
 data class Lazily(val total: Int) { val text by lazy { "#$total" } }
+data class Defaulted(val counts: Map<String, Int>)
 class Bean { var numbers: List<Int> = emptyList(); var isOdd = false }
 
 private inline fun <reified T> of(noinline empty: () -> T, noinline show: (T) -> Any? = { it }, noinline add: (T, Int) -> T) =
@@ -35,5 +36,8 @@ fun all(): List<Sample<*>> = listOf(
     of({ Priced(Cents(0), emptyList()) }) { it, n -> Priced(Cents(it.price.value + n), listOf(it.price)) },
     of({ Paired("" to 0, 0u) }) { it, n -> Paired("$n" to n, it.count + 1u) },
     of({ Lazily(0) }, { it.text }) { it, n -> Lazily(it.total + n) },
+    of({ Defaulted(mutableMapOf<String, Int>().withDefault { 0 }) }, { it.counts.getValue("none") }) { it, n ->
+        Defaulted((it.counts + ("all" to it.counts.getValue("all") + n)).toMutableMap().withDefault { 0 })
+    },
     of(::Bean, { it.numbers to it.isOdd }) { it, n -> it.apply { numbers = (numbers + n).takeLast(3); isOdd = n % 2 == 1 } },
 )

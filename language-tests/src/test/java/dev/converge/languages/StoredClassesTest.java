@@ -51,6 +51,8 @@ class StoredClassesTest {
           "VavrOrdered-event",
           "VavrReversed-state",
           "Stacked-state",
+          "kotlin.Defaulted-state",
+          "kotlin.Defaulted-event",
           "scala.ErasedLong-state",
           "scala.ErasedLong-event",
           "scala.IntKeys-state",

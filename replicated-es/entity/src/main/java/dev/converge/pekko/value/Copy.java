@@ -171,10 +171,17 @@ final class Copy<T> {
     if (!isExempt && obstacle == null) {
       obstacle =
           (place() + " holds a " + part.getClass().getName() + ", which cannot be copied, so each")
-              + " late event rebuilds the state from the journal, and it gets no snapshot. Use"
-              + " records, ordinary classes and the JDK's collections, or mark the field transient"
-              + " if it holds no data";
+              + " late event rebuilds the state from the journal, and it gets no snapshot. "
+              + (isView(part)
+                  ? "It is a view of another collection; keep a copy, such as List.copyOf(view)"
+                  : "Use records, ordinary classes and the JDK's collections, or mark the field"
+                      + " transient if it holds no data");
     }
+  }
+
+  private static boolean isView(Object part) {
+    Shape shape = Shape.of(part.getClass());
+    return shape.isView || shape.type.getName().startsWith("java.util.ReverseOrder");
   }
 
   private String place() {

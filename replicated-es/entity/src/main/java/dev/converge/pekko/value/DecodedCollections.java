@@ -24,8 +24,10 @@ import org.jspecify.annotations.Nullable;
  * change.
  */
 final class DecodedCollections {
-  /** The libraries whose collections add an element like the plain one that replaces them. */
-  private static final Pattern SAFE = Pattern.compile("(java|kotlin\\.collections)\\..*");
+  /** The collections that find and add an element like the plain one that replaces them. */
+  private static final Pattern SAFE =
+      Pattern.compile(
+          "java\\..*|kotlin\\.collections\\.(Array(Deque|AsCollection)|builders\\.\\w+Builder)");
 
   /** Groups of immutable classes that differ only in their cost, or in the order of hashing. */
   private static final Pattern[] FAMILIES = {
@@ -53,6 +55,13 @@ final class DecodedCollections {
   static boolean isResorted(Object one, Object decoded) {
     return Shape.of(decoded.getClass()).isOfLibrary
         && !sameOrder(comparator(one), comparator(decoded));
+  }
+
+  /** Returns whether a map of an event had a function for absent keys, as Kotlin's can. */
+  static boolean lostDefault(Object one, Object decoded) {
+    return one instanceof Map
+        && one.getClass() != decoded.getClass()
+        && Libraries.hasFunction(Shape.of(one.getClass()).fields);
   }
 
   private static boolean sameOrder(@Nullable Object order, @Nullable Object decoded) {
@@ -85,9 +94,18 @@ final class DecodedCollections {
         && hasAccessOrder(one) == hasAccessOrder(decoded)
         && sameOrder(comparator(one), comparator(decoded))
         && (!areOfLibrary || one.getClass() == decoded.getClass())
+        && findAlike(one, decoded)
         && (!mayChange
             || Shape.of(container.getClass()).isReadOnly
             || addAlike(container, one, decoded));
+  }
+
+  /** A map or set of an unknown class may have a default, or an equality of its own. */
+  private static boolean findAlike(Object backing, Object decoded) {
+    return !(backing instanceof Map || backing instanceof Set)
+        || backing.getClass() == decoded.getClass()
+        || Shape.of(backing.getClass()).isReadOnly
+        || isSafe(backing.getClass());
   }
 
   /** Compares only the containers themselves, for {@link Tolerance}. */

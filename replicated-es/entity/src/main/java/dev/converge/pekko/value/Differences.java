@@ -323,7 +323,9 @@ public final class Differences {
     if (right == null
         || left.size() != right.size()
         || (mode == Mode.STATE && !behaveAlike(one, other))
-        || (mode == Mode.EVENT && DecodedCollections.isResorted(one, other))) {
+        || (mode == Mode.EVENT
+            && (DecodedCollections.isResorted(one, other)
+                || DecodedCollections.lostDefault(one, other)))) {
       return false;
     }
     return sameElements(left, right, left instanceof Set, other);

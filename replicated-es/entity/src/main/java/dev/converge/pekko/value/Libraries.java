@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class Libraries {
   private static final Map<List<?>, Optional<Method>> METHODS = new ConcurrentHashMap<>();
   private static final Map<Class<?>, Boolean> UNORDERED = new ConcurrentHashMap<>();
+
+  private static final Pattern FUNCTIONS =
+      Pattern.compile("(scala|kotlin\\.jvm\\.functions)\\.Function.*");
 
   private Libraries() {}
 
@@ -72,7 +76,7 @@ public final class Libraries {
 
   /** Returns whether a structure has a function, which is information besides its elements. */
   static boolean hasFunction(List<Field> fields) {
-    return fields.stream().anyMatch(it -> it.getType().getName().startsWith("scala.Function"));
+    return fields.stream().anyMatch(it -> FUNCTIONS.matcher(it.getType().getName()).matches());
   }
 
   /** Returns the elements of a {@linkplain Shape#isRefilled buffer}, or its keys and values. */

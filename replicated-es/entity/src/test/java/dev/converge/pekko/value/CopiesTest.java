@@ -160,6 +160,15 @@ class CopiesTest {
     assertThat(Copies.obstacle(new Counting(new ArrayList<>(), 0))).contains("Counting");
   }
 
+  @Test
+  void the_advice_for_a_view_is_to_copy_it() {
+    List<Integer> all = new ArrayList<>(List.of(1, 2, 3));
+    assertThat(Copies.obstacle(new Viewing(all.subList(1, 2)))).contains("List.copyOf(view)");
+    assertThat(Copies.obstacle(new Viewing(List.copyOf(all.subList(1, 2))))).isNull();
+  }
+
+  record Viewing(List<Integer> numbers) {}
+
   static final class Tree {
     Tree parent;
     final Set<Tree> children = new HashSet<>();
