@@ -3,6 +3,9 @@ package dev.converge.client;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ValueNode;
 import java.math.BigDecimal;
@@ -12,13 +15,17 @@ import java.math.BigDecimal;
  * calls {@link ConvergeClient#send} never needs it.
  */
 final class Json {
-  static final ObjectMapper MAPPER = new ObjectMapper();
+  static final ObjectMapper MAPPER =
+      JsonMapper.builder().disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES).build();
 
   /** Reads every decimal as a {@code BigDecimal}. */
   static final ObjectReader EXACT =
       MAPPER.reader(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
 
-  /** Reads a decimal as a double, which callers may rely on, unless that would round it. */
+  /**
+   * Reads a decimal as a double, which callers may rely on, unless that would round it or drop
+   * zeros.
+   */
   static final ObjectReader LOSSLESS = EXACT.with(new DoublesIfExact());
 
   private Json() {}
@@ -27,11 +34,32 @@ final class Json {
     private static final long serialVersionUID = 1L;
 
     @Override
+    @SuppressWarnings("BigDecimalEquals") // the scale matters
     public ValueNode numberNode(BigDecimal value) {
       double rounded = value.doubleValue();
-      return Double.isFinite(rounded) && BigDecimal.valueOf(rounded).compareTo(value) == 0
+      if (!Double.isFinite(rounded)) {
+        return super.numberNode(value);
+      }
+      BigDecimal back = BigDecimal.valueOf(rounded);
+      return back.equals(value)
           ? numberNode(rounded)
-          : super.numberNode(value);
+          : back.stripTrailingZeros().equals(value)
+              ? new Shortest(rounded)
+              : super.numberNode(value);
+    }
+  }
+
+  /** A number such as 0.0001, to which the notation of doubles would add a zero. */
+  private static final class Shortest extends DoubleNode {
+    private static final long serialVersionUID = 1L;
+
+    Shortest(double value) {
+      super(value);
+    }
+
+    @Override
+    public BigDecimal decimalValue() {
+      return super.decimalValue().stripTrailingZeros();
     }
   }
 }

@@ -64,7 +64,7 @@ public final class Segment {
         Reading.require(
             json.size() <= MAX_INFLATED, "it decompresses to more than " + MAX_INFLATED + " bytes");
       }
-      return SegmentColumns.read(Json.read(json.toByteArray()));
+      return SegmentColumns.read(Json.readByValue(json.toByteArray()));
     } catch (IOException | IllegalArgumentException | BadInputException e) {
       throw new BadInputException("invalid segment: " + e.getMessage(), "segment");
     }

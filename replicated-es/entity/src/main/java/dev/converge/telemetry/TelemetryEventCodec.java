@@ -37,7 +37,7 @@ final class TelemetryEventCodec implements EventCodec<TelemetryEvent> {
             case APPENDED -> new TelemetryEvent.Appended(new Segment(in.readBytes()));
             case REMOVED ->
                 new TelemetryEvent.Removed(
-                    UUID.fromString(in.readString()), Json.read(in.readBytes()));
+                    UUID.fromString(in.readString()), Json.readByValue(in.readBytes()));
             default -> throw in.malformed("unknown tag");
           };
       in.expectEnd();

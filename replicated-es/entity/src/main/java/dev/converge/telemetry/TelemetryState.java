@@ -18,7 +18,7 @@ public final class TelemetryState {
         @Override
         public TelemetryState decode(byte[] bytes) {
           try {
-            return of(TelemetrySummary.of(Json.read(bytes)));
+            return of(TelemetrySummary.of(Json.readByValue(bytes)));
           } catch (RuntimeException e) {
             throw new WireException("cannot decode a telemetry state: " + e.getMessage(), e);
           }

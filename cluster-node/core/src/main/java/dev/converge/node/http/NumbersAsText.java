@@ -97,7 +97,6 @@ public final class NumbersAsText {
   private static String text(JsonParser number) throws IOException {
     return number.hasToken(JsonToken.VALUE_NUMBER_INT)
         ? number.getText()
-        : Numbers.asTexts(DecimalNode.valueOf(number.getDecimalValue().stripTrailingZeros()))
-            .asText();
+        : Numbers.asTexts(DecimalNode.valueOf(number.getDecimalValue())).asText();
   }
 }

@@ -14,9 +14,7 @@ public final class DeviceCommands {
    * @throws dev.converge.node.json.BadInputException if it is none of the type's
    */
   public static <C> C parse(HostedType<C, ?, ?> type, WriteItem item) {
-    Fields fields = Fields.of("the command", item.command());
-    C given = type.command(fields.text("command"), fields);
-    fields.end();
+    C given = type.parseCommand(Fields.of("the command", item.command()));
     return item.how() == WriteItem.Corrected.UNKNOWN ? given : type.madeAt(given, item.at());
   }
 }

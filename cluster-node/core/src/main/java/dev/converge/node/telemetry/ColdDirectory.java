@@ -177,7 +177,7 @@ final class ColdDirectory {
             OutputStream out = new GZIPOutputStream(Files.newOutputStream(path), BUFFER)) {
           for (String line = in.readLine(); line != null; line = in.readLine()) {
             byte[] bytes = (line + "\n").getBytes(StandardCharsets.UTF_8);
-            ReceivedReading one = ReceivedReading.of(Json.read(bytes));
+            ReceivedReading one = ReceivedReading.of(Json.readByValue(bytes));
             if (one.received() <= until) {
               times.accept(one.reading().timestamp());
               out.write(bytes);

@@ -94,7 +94,7 @@ public final class ReadingCursor implements Closeable {
         break;
       }
       chars += line.length();
-      read.add(ReceivedReading.of(Json.read(line.getBytes(StandardCharsets.UTF_8))));
+      read.add(ReceivedReading.of(Json.readByValue(line.getBytes(StandardCharsets.UTF_8))));
     }
     return read;
   }

@@ -4,8 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
+import dev.converge.node.json.Json;
+import dev.converge.node.json.Numbers;
 import dev.converge.node.json.Schemas;
 import dev.converge.pekko.EntityType;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -41,6 +44,25 @@ public interface HostedType<C, E, S> {
    * @throws BadInputException if the input is not a valid command of this type
    */
   C command(String name, Fields fields);
+
+  /**
+   * Parses a command as a node does, so that a test can give a test kit what a client would send.
+   *
+   * @param json a request body, such as {@code {"command": "add", "price": 12.50}}
+   * @throws BadInputException if a node would respond with 400
+   */
+  default C parseCommand(String json) {
+    JsonNode body = Json.read(json.getBytes(StandardCharsets.UTF_8));
+    Numbers.check(body);
+    return parseCommand(Fields.of("the command", body));
+  }
+
+  /** Parses a command from all fields of a request body, including its name. */
+  default C parseCommand(Fields body) {
+    C command = command(body.text("command"), body);
+    body.end();
+    return command;
+  }
 
   /**
    * Returns the command with the time at which a device's user issued it, for types whose rules

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import java.io.IOException;
+import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,19 +57,19 @@ final class JavaValues {
 
   JavaValues(ObjectMapper base) {
     SimpleModule module = new SimpleModule("java-values");
-    Writer<Float> decimal = (value, to, others) -> writeFloat(value, to);
-    module.addSerializer(Float.class, serializer(decimal));
-    module.addSerializer(float.class, serializer(decimal));
-    module.addSerializer(
-        float[].class,
+    JsonSerializer<Number> binary = serializer((value, to, others) -> writeBinary(value, to));
+    module.addSerializer(Float.class, binary).addSerializer(float.class, binary);
+    module.addSerializer(Double.class, binary).addSerializer(double.class, binary);
+    JsonSerializer<Object> array =
         serializer(
-            (float[] values, JsonGenerator to, SerializerProvider others) -> {
+            (values, to, others) -> {
               to.writeStartArray();
-              for (float value : values) {
-                writeFloat(value, to);
+              for (int i = 0; i < Array.getLength(values); i++) {
+                writeBinary((Number) Array.get(values, i), to);
               }
               to.writeEndArray();
-            }));
+            });
+    module.addSerializer(float[].class, array).addSerializer(double[].class, array);
     module.addSerializer(
         Optional.class,
         serializer(
@@ -88,12 +89,14 @@ final class JavaValues {
     };
   }
 
-  private static void writeFloat(float value, JsonGenerator to) throws IOException {
-    if (Float.isFinite(value)) {
+  /** Writes a float or double, which has no scale, with the fewest digits: 21.1, 100. */
+  private static void writeBinary(Number value, JsonGenerator to) throws IOException {
+    if (Double.isFinite(value.doubleValue())) {
       // Widening 21.1f to a double would give 21.100000381469727.
-      to.writeNumber(new BigDecimal(Float.toString(value)));
+      BigDecimal shortest = new BigDecimal(value.toString()).stripTrailingZeros();
+      to.writeNumber(new BigDecimal(Numbers.shown(shortest)));
     } else {
-      to.writeNumber((double) value);
+      to.writeNumber(value.doubleValue());
     }
   }
 

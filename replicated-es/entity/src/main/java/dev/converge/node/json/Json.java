@@ -9,7 +9,9 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
@@ -25,8 +27,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * JSON parsing and serialization with shared settings: numbers are exact, duplicate fields and
- * trailing content are rejected, and nesting is limited to 64 levels. Thread-safe.
+ * JSON parsing and serialization with shared settings: numbers are exact and keep their scale,
+ * duplicate fields and trailing content are rejected, and nesting is limited to 64 levels.
+ * Thread-safe.
  */
 public final class Json {
   private static final JsonFactory FACTORY =
@@ -39,10 +42,15 @@ public final class Json {
   private static final ObjectMapper MAPPER =
       JsonMapper.builder(FACTORY)
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
           .enable(DeserializationFeature.USE_BIG_INTEGER_FOR_INTS)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
           .build();
+
+  private static final ObjectReader AS_WRITTEN = MAPPER.reader();
+  private static final ObjectReader BY_VALUE =
+      AS_WRITTEN.with(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES);
 
   private static final JavaValues VALUES = new JavaValues(MAPPER);
 
@@ -60,8 +68,19 @@ public final class Json {
    * @throws BadInputException if the bytes are not valid JSON; the message gives the location
    */
   public static JsonNode read(byte[] bytes) {
+    return read(AS_WRITTEN, bytes);
+  }
+
+  /**
+   * Works like {@link #read}, but drops the trailing zeros of decimals, where only values count.
+   */
+  public static JsonNode readByValue(byte[] bytes) {
+    return read(BY_VALUE, bytes);
+  }
+
+  private static JsonNode read(ObjectReader reader, byte[] bytes) {
     try {
-      JsonNode node = MAPPER.readTree(bytes);
+      JsonNode node = reader.readTree(bytes);
       if (node == null || node.isMissingNode()) {
         throw new BadInputException("the body is empty; a JSON object is expected");
       }

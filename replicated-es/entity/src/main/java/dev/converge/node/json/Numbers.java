@@ -46,7 +46,7 @@ public final class Numbers {
   }
 
   /** Returns a whole number, also one that is written as 1.0 or 1e3; null for all else. */
-  static @Nullable BigInteger whole(JsonNode value) {
+  public static @Nullable BigInteger whole(JsonNode value) {
     if (value.isIntegralNumber()) {
       return value.bigIntegerValue();
     }

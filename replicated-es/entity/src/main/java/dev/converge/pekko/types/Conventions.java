@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
@@ -151,6 +152,14 @@ final class Conventions {
           .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
           .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
           .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
+    }
+    if (!mapper.getFactory().canHandleBinaryNatively()) {
+      // Jackson skips a second module with the same id, such as the application's JavaTimeModule.
+      // That suits stored data, whose times must keep the one form that loses nothing.
+      mapper.setConfig(
+          mapper
+              .getSerializationConfig()
+              .without(MapperFeature.IGNORE_DUPLICATE_MODULE_REGISTRATIONS));
     }
     return mapper.registerModules(modules); // last, so that they take precedence
   }

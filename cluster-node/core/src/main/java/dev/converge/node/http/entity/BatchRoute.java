@@ -98,7 +98,7 @@ final class BatchRoute {
       this.conditions = Preconditions.of(fields);
       JsonNode body = fields.any("body");
       fields.end();
-      this.command = EntityWrites.command(type, "'body' of " + where, body);
+      this.command = type.parseCommand(Fields.of("'body' of " + where, body));
       this.execution = writes.execution(call, type);
       if (!conditions.isEmpty()) {
         EntityWrites.requireCheckable(type, execution.options().level(), true);

@@ -25,10 +25,7 @@ final class ConflictChoice {
   static <C, E> Choice<C> of(
       HostedType<C, E, ?> type, JsonNode choose, OpenConflict<E> conflict, EntityJson json) {
     if (choose.isObject()) {
-      Fields fields = Fields.of("'choose'", choose);
-      C command = type.command(fields.text("command"), fields);
-      fields.end();
-      return new Choice.Instead<>(command);
+      return new Choice.Instead<>(type.parseCommand(Fields.of("'choose'", choose)));
     }
     if (AS_IT_IS.equals(choose.textValue())) {
       return new Choice.AsItIs<>();

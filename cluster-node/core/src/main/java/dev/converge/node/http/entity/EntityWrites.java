@@ -123,7 +123,7 @@ final class EntityWrites {
     Execution execution = execution(call, type);
     String id = Call.checkNewKey("id", call.key("id"));
     JsonNode body = call.json();
-    C command = command(type, "the body", body);
+    C command = type.parseCommand(Fields.of("the body", body));
     RunOptions options =
         EntityLevels.named(type.type(), execution.options(), IdempotencyKey.of(call), body);
     Preconditions conditions = Preconditions.of(call);
@@ -165,13 +165,6 @@ final class EntityWrites {
     if (refusal != null) {
       throw Problem.badRequest(refusal + " (write=local)");
     }
-  }
-
-  static <C> C command(HostedType<C, ?, ?> type, String where, JsonNode node) {
-    Fields fields = Fields.of(where, node);
-    C command = type.command(fields.text("command"), fields);
-    fields.end();
-    return command;
   }
 
   /** Runs a command or decision on the guarded entity, and converts its result to a response. */
@@ -373,7 +366,7 @@ final class EntityWrites {
       C command =
           isState
               ? ExportedStates.restoration(call, type, body)
-              : command(type, "'body' of " + where, body);
+              : type.parseCommand(Fields.of("'body' of " + where, body));
       RunOptions options = EntityLevels.named(type.type(), execution.options(), name, body);
       written =
           writes.run(

@@ -80,7 +80,7 @@ final class SplitBatch {
     ObjectNode body = Json.object();
     ArrayNode part = body.putArray("commands");
     commands.forEach(other -> part.addNull());
-    own.forEach(position -> part.set(position, exact(commands.get(position))));
+    own.forEach(position -> part.set(position, commands.get(position)));
     boolean isRepeatable = own.stream().allMatch(position -> commands.get(position).has("key"));
     return forwarding
         .send(call, partition, Json.write(body), isRepeatable)
@@ -92,20 +92,6 @@ final class SplitBatch {
                     .map(position -> failed(Problem.of(error), commands.get(position)))
                     .toList())
         .toCompletableFuture();
-  }
-
-  /** Keeps a number such as 1.0 from arriving as an integer. Changes its argument. */
-  private static JsonNode exact(JsonNode node) {
-    if (node instanceof ObjectNode object) {
-      object.properties().forEach(field -> field.setValue(exact(field.getValue())));
-    } else if (node instanceof ArrayNode array) {
-      for (int i = 0; i < array.size(); i++) {
-        array.set(i, exact(array.get(i)));
-      }
-    } else if (node.isBigDecimal() && node.decimalValue().scale() == 0) {
-      return raw(node.decimalValue() + "E0");
-    }
-    return node;
   }
 
   private static JsonNode raw(String json) {

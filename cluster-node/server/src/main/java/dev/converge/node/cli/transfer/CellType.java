@@ -37,22 +37,24 @@ enum CellType {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  JsonNode parse(String cell, DecimalMark mark) throws InvalidRowException {
+  JsonNode parse(String cell, DecimalMark mark, boolean keepsScale) throws InvalidRowException {
     return switch (this) {
       case TEXT, DATE -> TextNode.valueOf(Cells.text(cell));
-      case NUMBER -> number(cell, mark);
+      case NUMBER -> number(cell, mark, keepsScale);
       case BOOLEAN -> flag(cell);
       case JSON -> ExactJson.parse(cell);
       case TIMESTAMP -> TextNode.valueOf(cell.replaceFirst("^(\\d{4}-\\d\\d-\\d\\d) ", "$1T"));
     };
   }
 
-  private static JsonNode number(String cell, DecimalMark mark) throws InvalidRowException {
+  private static JsonNode number(String cell, DecimalMark mark, boolean keepsScale)
+      throws InvalidRowException {
     BigDecimal number = mark.parse(cell);
     if (number == null) {
       String example = mark == DecimalMark.POINT ? "1234.5" : "1234,5";
       throw new InvalidRowException(quoted(cell) + " is not a number such as " + example);
     }
+    number = keepsScale ? number : number.stripTrailingZeros();
     // A large exponent stays an exponent, so that a short cell does not become a long number.
     return number.scale() <= 0 && number.scale() > -40
         ? BigIntegerNode.valueOf(number.toBigIntegerExact())

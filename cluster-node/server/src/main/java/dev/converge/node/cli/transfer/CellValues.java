@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Converts the cells of one table to JSON, by the types of their columns or else their own. */
 final class CellValues {
   private final @Nullable ZoneId zone;
+  private final boolean keepsScale;
   private final Consumer<String> notices;
 
   /** By position, how many cells of each kind the columns without a type have had. */
@@ -32,7 +33,8 @@ final class CellValues {
   private DecimalMark mark = DecimalMark.POINT;
   private DateOrder order = DateOrder.DMY;
 
-  CellValues(ImportOptions options, Consumer<String> notices) {
+  CellValues(ImportOptions options, boolean keepsScale, Consumer<String> notices) {
+    this.keepsScale = keepsScale;
     this.zone = options.timeZone;
     this.notices = notices;
   }
@@ -76,7 +78,7 @@ final class CellValues {
       CellType type = typeOf(column, kind);
       return type == CellType.DATE
           ? Json.text(date(cell))
-          : type.parse(cell, kind == Kind.TEXT ? mark : DecimalMark.POINT);
+          : type.parse(cell, kind == Kind.TEXT ? mark : DecimalMark.POINT, keepsScale);
     } catch (InvalidRowException e) {
       throw new InvalidRowException(
           "column " + quoted(column.heading().name()) + ": " + e.reason());

@@ -19,9 +19,11 @@ final class Cells {
   private static final Pattern CODE_FENCE = Pattern.compile("```\\w*");
   private static final Pattern WORD_GAP = Pattern.compile("[\\s_-]");
 
+  private static final char END_OF_DOS_FILE = 0x1A;
+
   private Cells() {}
 
-  /** Removes surrounding spaces, including no-break spaces, control characters and stray BOMs. */
+  /** Removes surrounding white space, including no-break spaces and stray BOMs. */
   static String strip(String cell) {
     int start = 0;
     int end = cell.length();
@@ -31,11 +33,13 @@ final class Cells {
     while (start < end && isPadding(cell.charAt(end - 1))) {
       end--;
     }
-    return cell.substring(start, end);
+    return end - start == 1 && cell.charAt(start) == END_OF_DOS_FILE
+        ? ""
+        : cell.substring(start, end);
   }
 
   private static boolean isPadding(char c) {
-    return c <= ' ' || c == 0xFEFF || Character.isSpaceChar(c);
+    return (c >= '\t' && c <= '\r') || c == 0xFEFF || Character.isSpaceChar(c);
   }
 
   /** Gives a string the same line breaks and accents, whichever system saved it. */

@@ -33,7 +33,7 @@ final class CsvRecords implements Closeable {
   /** Reads from a source that is positioned at the start of {@code line}. */
   CsvRecords(Reader source, char delimiter, long line) throws IOException {
     this.limit = new RowLimit(source);
-    this.parser = FACTORY.createParser(limit);
+    this.parser = FACTORY.createParser(new HiddenControls(limit));
     this.line = line;
     parser.setSchema(CsvSchema.emptySchema().withColumnSeparator(delimiter));
   }
@@ -52,7 +52,7 @@ final class CsvRecords implements Closeable {
           throw new TransferException(
               "Line " + start + " has more than " + MAX_COLUMNS + " cells. Check its line breaks.");
         }
-        String cell = parser.getText();
+        String cell = HiddenControls.reveal(parser.getText());
         line += lineBreaks(cell);
         cells.add(Cells.strip(cell));
       }

@@ -42,7 +42,11 @@ final class CsvRows implements RowSource {
   private final List<Integer> replaced;
 
   private CsvRows(
-      Table table, CsvColumns columns, ImportOptions options, Consumer<String> notices) {
+      Table table,
+      CsvColumns columns,
+      TargetType type,
+      ImportOptions options,
+      Consumer<String> notices) {
     this.table = table;
     this.header = table.header();
     this.columns = columns;
@@ -50,7 +54,7 @@ final class CsvRows implements RowSource {
     this.footerRows = options.footerRows;
     this.isHeaderGuessed = options.generatesIds && options.headerLine == null;
     this.notices = notices;
-    this.values = new CellValues(options, notices);
+    this.values = new CellValues(options, type.isCustom(), notices);
     this.headings = header.headings();
     this.replaced =
         headings.stream()
@@ -77,7 +81,7 @@ final class CsvRows implements RowSource {
                 .formatted(unit, header.line(), unit));
       }
       CsvRows rows =
-          new CsvRows(table, CsvColumns.of(header, options, type, notices), options, notices);
+          new CsvRows(table, CsvColumns.of(header, options, type, notices), type, options, notices);
       rows.detectNotation(options);
       return rows;
     } catch (IOException | RuntimeException e) {

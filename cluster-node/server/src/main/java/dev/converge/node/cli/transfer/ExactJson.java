@@ -4,10 +4,12 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.converge.node.json.Json;
@@ -16,6 +18,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * JSON with exact decimals. Unlike {@link Json}, it keeps small integers in small nodes, so that
@@ -25,12 +28,15 @@ final class ExactJson {
   private static final ObjectMapper MAPPER =
       JsonMapper.builder()
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .configure(JsonNodeFeature.WRITE_PROPERTIES_SORTED, true)
           .build();
 
   private static final ObjectReader ONE_VALUE =
       MAPPER.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+  private static final Pattern TRAILING_ZERO = Pattern.compile("\\.\\d++(?<=0)");
 
   private ExactJson() {}
 
@@ -100,6 +106,21 @@ final class ExactJson {
       return MAPPER.writeValueAsBytes(value);
     } catch (JsonProcessingException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Drops the trailing zeros of decimals from the result of {@link #sorted}. */
+  static String byValue(String sorted) {
+    if (!TRAILING_ZERO.matcher(sorted).find()) {
+      return sorted;
+    }
+    try {
+      JsonNode value =
+          ONE_VALUE.with(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES).readTree(sorted);
+      ObjectWriter plain = MAPPER.writer().with(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN);
+      return new String(plain.writeValueAsBytes(value), StandardCharsets.UTF_8);
+    } catch (JsonProcessingException tooManyDigits) {
+      return sorted; // a node will reject it
     }
   }
 

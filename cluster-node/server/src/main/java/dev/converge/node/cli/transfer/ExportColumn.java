@@ -71,8 +71,8 @@ final class ExportColumn {
     if (value.decimalValue().precision() > EXACT_DIGITS || text.contains("E")) {
       return "'" + text;
     }
-    // A fourth decimal shows that the point does not separate thousands.
-    return LIKE_THOUSANDS.matcher(text).matches() ? text + "0" : text;
+    // An exponent shows that the point does not separate thousands, and keeps the scale.
+    return LIKE_THOUSANDS.matcher(text).matches() ? text + "E0" : text;
   }
 
   private CellType finalType() {

@@ -94,7 +94,8 @@ record Survey(
     @Override
     public void accept(Step step) throws IOException {
       update(content, step.id());
-      update(content, step.body());
+      // A spreadsheet saves 12.50 as 12.5, which must not make it another import.
+      update(content, ExactJson.byValue(step.body()));
       update(batching, step.weight() + step.group());
       rows++;
       String problem = step.problem();

@@ -62,6 +62,11 @@ final class TargetType {
     return builtIn == BuiltInType.DOCUMENT;
   }
 
+  /** Returns whether the type is the application's, whose decimals may have a scale. */
+  boolean isCustom() {
+    return builtIn == null;
+  }
+
   /** Returns whether this is a custom type whose node turns a state into events. */
   boolean restoresStates() {
     return builtIn == null && description.path("restores").asBoolean();

@@ -32,7 +32,7 @@ final class CheckedLine {
         String text = lines[i].substring(Math.min(PREFIX, lines[i].length()));
         read.add(
             lines[i].startsWith(prefix(text))
-                ? Optional.of(Json.read(text.getBytes(StandardCharsets.UTF_8)))
+                ? Optional.of(Json.readByValue(text.getBytes(StandardCharsets.UTF_8)))
                 : Optional.empty());
       }
     }

@@ -163,7 +163,7 @@ public final class EdgeTelemetry implements AutoCloseable {
   /** Reads the fields as a node will, as a reading that it refused would hold up all later ones. */
   private static ObjectNode checked(Map<String, ?> fields) {
     try {
-      JsonNode json = Json.read(Json.show(Json.tree(fields)));
+      JsonNode json = Json.readByValue(Json.show(Json.tree(fields)));
       Numbers.check(json);
       return (ObjectNode) json;
     } catch (BadInputException e) {

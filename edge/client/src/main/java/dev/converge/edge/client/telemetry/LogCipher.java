@@ -93,7 +93,7 @@ final class LogCipher {
 
   private Optional<JsonNode> decrypt(JsonNode line) {
     return line.isTextual()
-        ? cipher.decrypt(line.asText(), LINE).map(text -> Json.read(text.getBytes(UTF_8)))
+        ? cipher.decrypt(line.asText(), LINE).map(text -> Json.readByValue(text.getBytes(UTF_8)))
         : Optional.of(line);
   }
 

@@ -316,9 +316,7 @@ public final class EngineView<C, E, S> {
 
   @SuppressWarnings("unchecked") // the commands of an escrow are of that interface
   private C command(JsonNode json, boolean isNew) {
-    Fields fields = Fields.of("the command", json);
-    C command = type.command(fields.text("command"), fields);
-    fields.end();
+    C command = type.parseCommand(Fields.of("the command", json));
     return command instanceof EscrowCommand it
         ? (C) new EscrowCommand.OnDevice(Escrow.device(device.get()), isNew, it)
         : command;

@@ -43,7 +43,7 @@ public enum DecimalMark {
         number.append(c);
       }
     }
-    return new BigDecimal(number.toString()).stripTrailingZeros();
+    return new BigDecimal(number.toString());
   }
 
   /** Replaces full-width and typographic characters. NFKC would also turn a power into digits. */
