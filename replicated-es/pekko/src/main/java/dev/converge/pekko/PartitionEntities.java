@@ -221,13 +221,18 @@ final class PartitionEntities implements EntityPlacement {
 
       @Override
       public CompletionStage<Dot> bring(
-          String key, EventRecord former, OriginId origin, CausalContext seen) {
+          String key, EventRecord former, OriginId origin, @Nullable CausalContext seen) {
         return Failures.attempt(() -> hosting.recover(key, former, origin, seen));
       }
 
       @Override
       public CompletionStage<Map<String, List<Dot>>> bring(List<LostWrite> batch) {
         return Failures.attempt(() -> BatchRecovery.run(hosting, batch));
+      }
+
+      @Override
+      public LostWrite.Dependence dependenceOf(String key) {
+        return BatchRecovery.dependenceOf(hosting, key);
       }
     };
   }

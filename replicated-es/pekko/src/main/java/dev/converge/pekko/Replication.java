@@ -83,13 +83,14 @@ public final class Replication implements AutoCloseable {
     CompletionStage<VersionVector> dots(String key);
 
     /** See {@link ReplicasHost#recover}. */
-    CompletionStage<Dot> bring(String key, EventRecord former, OriginId origin, CausalContext seen);
+    CompletionStage<Dot> bring(
+        String key, EventRecord former, OriginId origin, @Nullable CausalContext seen);
 
     /** See {@link ReplicasHost#recover(List)}. */
-    default CompletionStage<Map<String, List<Dot>>> bring(List<LostWrite> batch) {
-      return CompletableFuture.failedFuture(
-          new UnsupportedOperationException("these entities do not recover batches"));
-    }
+    CompletionStage<Map<String, List<Dot>>> bring(List<LostWrite> batch);
+
+    /** See {@link ReplicasHost#dependenceOf}. */
+    LostWrite.Dependence dependenceOf(String key);
   }
 
   /**
@@ -306,13 +307,18 @@ public final class Replication implements AutoCloseable {
 
     @Override
     public CompletionStage<Dot> recover(
-        String key, EventRecord former, OriginId origin, CausalContext seen) {
+        String key, EventRecord former, OriginId origin, @Nullable CausalContext seen) {
       return entities().bring(key, former, origin, seen);
     }
 
     @Override
     public CompletionStage<Map<String, List<Dot>>> recover(List<LostWrite> batch) {
       return entities().bring(batch);
+    }
+
+    @Override
+    public LostWrite.Dependence dependenceOf(String key) {
+      return entities().dependenceOf(key);
     }
   }
 

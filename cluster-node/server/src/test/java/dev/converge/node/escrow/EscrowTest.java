@@ -232,6 +232,36 @@ class EscrowTest {
     assertThat(shop.state(1, "named").available()).isEqualTo(9);
   }
 
+  @Test
+  void aSaleThatWaitsForUnitsHoldsBackTheLaterCommandsOfItsBulkRequest() {
+    shop.stock("bulk", 9);
+    cluster.delay(Duration.ofMillis(40));
+    String commands =
+        """
+        {'commands':[{'id':'bulk','body':{'command':'take','amount':5}},
+          {'id':'bulk','body':{'command':'return','amount':5}},
+          {'id':'bulk','body':{'command':'take','amount':9}},
+          {'id':'bulk','body':{'command':'take','amount':1}}]}""";
+    JsonNode results = shop.post(2, "/v1/entities/escrow", commands).body().path("results");
+    assertThat(results)
+        .map(it -> it.has("state") ? it.at("/state/sold").asText() : it.path("code").asText())
+        .containsExactly("5", "0", "9", "sold-out");
+  }
+
+  @Test
+  void soDoesARetryThatWaitsForItsFirstAttempt() {
+    cluster.delay(Duration.ofMillis(40));
+    String commands =
+        """
+        {'commands':[
+          {'id':'retry','key':'carried:node-1:1:0:1:%s.0','body':{'command':'add','item':'tea'}},
+          {'id':'retry','body':{'command':'checkout'}}]}"""
+            .formatted(System.currentTimeMillis());
+    JsonNode results = shop.post(2, "/v1/entities/cart", commands).body().path("results");
+    assertThat(results.at("/1/state").toString())
+        .isEqualTo("{\"items\":{\"tea\":1},\"checkedOut\":true}");
+  }
+
   private static void acquire(EdgeEscrow escrow, long amount) {
     long before = escrow.share();
     assertThat(done(escrow.acquire(amount).verdict()).rule()).isNull();

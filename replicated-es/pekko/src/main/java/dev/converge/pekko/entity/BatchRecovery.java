@@ -1,8 +1,14 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.Dot;
+import dev.converge.engine.fold.UserCode;
+import dev.converge.escrow.Escrow;
 import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ExampleEntity;
+import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.replication.LostWrite;
+import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.wire.Erased;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +20,25 @@ import java.util.concurrent.CompletionStage;
 /** Writes a lost batch of a former incarnation again, as one batch of this replica. */
 public final class BatchRecovery {
   private BatchRecovery() {}
+
+  /** Returns what the lost writes of an entity wait for. */
+  public static LostWrite.Dependence dependenceOf(EntityRuntime runtime, String key) {
+    EntityType<?, ?, ?> type = runtime.types().get(Keys.typeOf(key));
+    if (type == null || type.isLinearizable()) {
+      return LostWrite.Dependence.ORDER_AND_BATCH;
+    } else if (Escrow.is(type)) {
+      return LostWrite.Dependence.NONE;
+    }
+    try {
+      ReplicatedEntity<?, ?, ?> example = ExampleEntity.of(type.factory());
+      return example.commutes() && !example.usesContext()
+          ? LostWrite.Dependence.BATCH
+          : LostWrite.Dependence.ORDER_AND_BATCH;
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
+      return LostWrite.Dependence.ORDER_AND_BATCH; // the alarm has the failure of the same code
+    }
+  }
 
   /** See {@link dev.converge.pekko.membership.ReplicasHost#recover(List)}. */
   public static CompletionStage<Map<String, List<Dot>>> run(

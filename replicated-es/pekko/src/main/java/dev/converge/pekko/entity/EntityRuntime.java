@@ -467,7 +467,7 @@ public final class EntityRuntime implements EntityHost {
 
   /** See {@link dev.converge.pekko.membership.ReplicasHost#recover}. */
   public CompletionStage<Dot> recover(
-      String key, EventRecord former, OriginId name, CausalContext seen) {
+      String key, EventRecord former, OriginId name, @Nullable CausalContext seen) {
     if (Erased.isErased(former) || (isErased(key) && !Erased.isRecord(former))) {
       return CompletableFuture.completedFuture(former.dot()); // erased events are not recovered
     }

@@ -10,6 +10,7 @@ import dev.converge.escrow.EscrowState;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.partition.PartitionId;
 import java.util.Map;
 import java.util.Set;
@@ -111,12 +112,23 @@ final class Escrows {
    * Adds to a command who sends and runs it.
    *
    * @throws CommandRefusedException if it would spend the share of another holder
+   * @throws EntityUnavailableException if it would spend units that this node may have sold
    */
-  EscrowCommand atNode(EscrowCommand command, @Nullable OriginId request) {
+  EscrowCommand atNode(String id, EscrowCommand command, @Nullable OriginId request) {
     if (command instanceof EscrowCommand.Reclaim reclaim) {
       requireNoMember(reclaim.holder());
     }
     Matcher device = DEVICE_REQUEST.matcher(request == null ? "" : request.value());
+    boolean spends =
+        command instanceof EscrowCommand.Acquire
+            || command instanceof EscrowCommand.Distribute
+            || (command instanceof EscrowCommand.Take && !device.matches());
+    if (spends && runtime.parts().replicas().hasUnrecovered(type.key(id))) {
+      throw new EntityUnavailableException(
+          "this node may have sold its share of the escrow '%s' in writes that it cannot recover; use another node, and see the alarm 'unrecovered'"
+              .formatted(id),
+          null);
+    }
     return new EscrowCommand.AtNode(
         holder(runtime.self()),
         runtime.self().name(),

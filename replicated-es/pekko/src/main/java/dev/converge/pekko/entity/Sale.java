@@ -88,7 +88,7 @@ final class Sale {
     } else if (command instanceof EscrowCommand.Acquire acquire) {
       needs.put(id, acquire.amount());
     }
-    return escrows.atNode(command, options.request());
+    return escrows.atNode(id, command, options.request());
   }
 
   /** Returns the timeout of an attempt. */

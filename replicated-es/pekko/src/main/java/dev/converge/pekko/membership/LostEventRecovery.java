@@ -106,6 +106,15 @@ final class LostEventRecovery {
     }
     // The events before a blocked one may now be in a later tail.
     pending.sort(Comparator.comparing(blocked::containsKey));
+    publishBlocked();
+  }
+
+  private void publishBlocked() {
+    context.unrecovered =
+        blocked.values().stream()
+            .flatMap(List::stream)
+            .map(BlockedEntity::key)
+            .collect(Collectors.toUnmodifiableSet());
   }
 
   /**
@@ -312,9 +321,11 @@ final class LostEventRecovery {
         LOG.info("all writes that only {} had acknowledged are recovered", former.self());
       }
       blocked.remove(former);
+      publishBlocked();
       recovered.add(former);
     } else {
       List<BlockedEntity> before = blocked.put(former, left);
+      publishBlocked();
       if (before == null || !positions(before).equals(positions(left))) {
         // The cause may have been an outage of the journal, which has just committed again.
         recover(former);

@@ -33,6 +33,9 @@ final class MembershipContext {
   /** Whether the host would restart for a {@link Succession}. Set from any thread. */
   volatile boolean maySucceed = true;
 
+  /** The keys of the entities with writes that are not recovered. Read from any thread. */
+  volatile Set<String> unrecovered = Set.of();
+
   private final Scheduler loop;
   private final Executor blocking;
   private final List<Runnable> endings = new ArrayList<>();

@@ -294,6 +294,11 @@ public final class Replicas implements ReplicaState {
   }
 
   @Override
+  public boolean hasUnrecovered(String key) {
+    return context.unrecovered.contains(key);
+  }
+
+  @Override
   public CompletionStage<List<ReplicaId>> heldBackBy() {
     return status().thenApply(Replicas::awaited).exceptionally(ended -> List.of());
   }

@@ -11,6 +11,7 @@ import dev.converge.pekko.types.EventRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The operations that membership needs from its node. Called on the thread of the loop; nothing may
@@ -50,10 +51,11 @@ public interface ReplicasHost {
    * Writes an event of a former incarnation as a local event, unless one with that origin id
    * exists. It has the payload and schema version of {@code former}, and a new time.
    *
-   * @param seen the context to give it
+   * @param seen see {@link LostWrite#seen}
    * @return its new dot; fails if it could not be stored, and is then retried
    */
-  CompletionStage<Dot> recover(String key, EventRecord former, OriginId origin, CausalContext seen);
+  CompletionStage<Dot> recover(
+      String key, EventRecord former, OriginId origin, @Nullable CausalContext seen);
 
   /**
    * Writes the parts of a lost batch as one local batch, unless it exists. Erased parts are
@@ -62,4 +64,9 @@ public interface ReplicasHost {
    * @return the new dots by entity; fails if they could not be stored, and is then retried
    */
   CompletionStage<Map<String, List<Dot>>> recover(List<LostWrite> batch);
+
+  /** Returns what the lost writes of an entity wait for. */
+  default LostWrite.Dependence dependenceOf(String key) {
+    return LostWrite.Dependence.ORDER_AND_BATCH;
+  }
 }

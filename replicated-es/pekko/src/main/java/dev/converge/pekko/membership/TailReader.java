@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the end of a former incarnation's log as whole writes. Blocks; one thread at a time. */
@@ -25,7 +26,14 @@ final class TailReader {
    * @param damage why it cannot be recovered; null if it is intact
    */
   record Unit(
-      long lsn, Map<String, List<EventRecord>> events, boolean isBatch, @Nullable String damage) {}
+      long lsn, Map<String, List<EventRecord>> events, boolean isBatch, @Nullable String damage) {
+    /** Returns the parts of some of its entities. */
+    Unit only(Predicate<String> keys) {
+      Map<String, List<EventRecord>> parts = new LinkedHashMap<>(events);
+      parts.keySet().removeIf(keys.negate());
+      return new Unit(lsn, parts, isBatch, damage);
+    }
+  }
 
   private final ReplicaLog log;
   private final long pageBytes;

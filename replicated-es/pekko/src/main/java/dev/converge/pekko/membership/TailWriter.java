@@ -8,6 +8,8 @@ import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.membership.TailReader.Unit;
 import dev.converge.pekko.replication.LostWrite;
+import dev.converge.pekko.replication.LostWrite.Dependence;
+import dev.converge.pekko.replication.UnrecoverableWriteException;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.types.Keys;
@@ -15,15 +17,19 @@ import dev.converge.pekko.wire.Erased;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,8 +37,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes the lost events of one former incarnation again: entities in parallel, and the events of
- * each in order. A write that keeps failing blocks the later ones of its entities. Confined to the
- * loop.
+ * each in order. A write that keeps failing blocks its entities. Their later writes may overtake it
+ * if they cannot conflict, and if either their order is irrelevant or it will never return. The
+ * escrows of a blocked batch return without it. Confined to the loop.
  */
 final class TailWriter {
   private static final Logger LOG = LoggerFactory.getLogger(TailWriter.class);
@@ -42,11 +49,22 @@ final class TailWriter {
   /** A long fold takes many timeouts, but a handler that hangs must not keep the node down. */
   private static final int ATTEMPTS_WHILE_SLOW = 30;
 
+  /** Which later writes wait behind the blocked ones of an entity, in ascending order. */
+  private enum Hold {
+    /** The blocked writes will never return, so only those that may conflict. */
+    CONFLICTING,
+    /** They may return, so also those whose order matters. */
+    ORDERED,
+    /** A later write has failed too, and each further attempt would delay the return. */
+    ALL
+  }
+
   private final MembershipContext context;
   private final boolean isOfAnotherSet;
   private final Map<String, BlockedEntity> resumed = new HashMap<>();
   private final Map<String, EventRecoveryPlan> plans = new HashMap<>();
   private final Map<String, BlockedEntity> blocked = new LinkedHashMap<>();
+  private final Map<String, Hold> holds = new HashMap<>();
 
   /** Creates a writer for what an earlier attempt has left, or for everything if that is empty. */
   TailWriter(MembershipContext context, List<BlockedEntity> left, boolean isOfAnotherSet) {
@@ -56,18 +74,18 @@ final class TailWriter {
   }
 
   List<BlockedEntity> blocked() {
-    return List.copyOf(blocked.values());
+    return blocked.values().stream()
+        .map(it -> new BlockedEntity(it.key(), it.from(), it.cause(), renamed(it.key())))
+        .toList();
   }
 
   /** Starts these writes, and calls {@code next} when each is stored or blocked. */
   void write(List<Unit> units, Runnable next) {
     Map<String, CompletableFuture<?>> last = new HashMap<>();
-    for (Unit unit : units) {
+    for (Unit whole : units) {
+      Unit unit = resumed.isEmpty() ? whole : whole.only(key -> isLeft(whole, key));
       Set<String> keys = unit.events().keySet();
-      if (resumed.isEmpty()
-          || keys.stream()
-              .map(resumed::get)
-              .anyMatch(it -> it != null && it.from() <= unit.lsn())) {
+      if (!keys.isEmpty()) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         afterAll(
             keys.stream().map(last::get).filter(Objects::nonNull).toList(),
@@ -78,16 +96,37 @@ final class TailWriter {
     afterAll(last.values(), next);
   }
 
+  /** Returns whether the earlier attempt has left an entity's part of a write. */
+  private boolean isLeft(Unit unit, String key) {
+    BlockedEntity before = resumed.get(key);
+    return before != null
+        && before.from() <= unit.lsn()
+        && (unit.damage() != null || !before.renamed().containsKey(firstOf(unit, key).dot()));
+  }
+
+  private static EventRecord firstOf(Unit unit, String key) {
+    return Objects.requireNonNull(unit.events().get(key)).getFirst();
+  }
+
   private void afterAll(Collection<? extends CompletableFuture<?>> writes, Runnable task) {
     CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new))
         .thenRun(() -> context.run(task));
   }
 
   private void attempt(Unit unit, int number, Runnable done) {
-    String obstacle = obstacle(unit);
-    if (obstacle != null) {
-      block(unit, obstacle);
+    if (unit.damage() != null) {
+      block(unit, unit.damage(), Hold.ORDERED);
       done.run();
+      return;
+    }
+    // An erasure does not depend on the events before it.
+    List<String> behind =
+        unit.events().keySet().stream()
+            .filter(key -> holds.containsKey(key) && !Erased.isRecord(firstOf(unit, key)))
+            .toList();
+    Optional<String> obstacle = behind.stream().filter(key -> !mayOvertake(key)).findFirst();
+    if (obstacle.isPresent()) {
+      leave(unit, sharesBatch(obstacle.get()), Hold.ORDERED, done);
       return;
     }
     Consumer<Throwable> failed =
@@ -95,9 +134,13 @@ final class TailWriter {
           if (number < attemptsAfter(error)) {
             LOG.debug("cannot recover row {} yet", unit.lsn(), error);
             context.later(AFTER_ERROR, () -> attempt(unit, number + 1, done));
+          } else if (behind.isEmpty()) {
+            String cause = Objects.requireNonNullElse(error.getMessage(), error.toString());
+            leave(unit, cause, isForGood(error) ? Hold.CONFLICTING : Hold.ORDERED, done);
           } else {
-            block(unit, Objects.requireNonNullElse(error.getMessage(), error.toString()));
-            done.run();
+            Hold earlier = Collections.max(behind.stream().map(holds::get).toList());
+            leave(
+                unit, sharesBatch(behind.getFirst()), isForGood(error) ? earlier : Hold.ALL, done);
           }
         };
     for (String key : unit.events().keySet()) {
@@ -118,22 +161,59 @@ final class TailWriter {
           unit.events()
               .forEach(
                   (key, events) -> cameBack(key, events, written.getOrDefault(key, List.of())));
-          done.run();
+          Unit rest = restAfterEscrows(unit, written);
+          if (rest == null) {
+            done.run();
+          } else {
+            attempt(rest, 1, done);
+          }
         },
         failed);
   }
 
-  private @Nullable String obstacle(Unit unit) {
-    if (unit.damage() != null) {
-      return unit.damage();
+  private boolean mayOvertake(String key) {
+    Hold hold = holds.get(key);
+    return hold == Hold.CONFLICTING
+        || (hold == Hold.ORDERED && context.host.dependenceOf(key) != Dependence.ORDER_AND_BATCH);
+  }
+
+  private static String sharesBatch(String key) {
+    return "they share a batch with " + Keys.shown(key);
+  }
+
+  private boolean isEscrow(String key) {
+    return context.host.dependenceOf(key) == Dependence.NONE;
+  }
+
+  /** Blocks a write, but tries its escrows by themselves. */
+  private void leave(Unit unit, String cause, Hold hold, Runnable done) {
+    Unit escrows = unit.only(this::isEscrow);
+    Unit others = unit.only(key -> !escrows.events().containsKey(key));
+    if (escrows.events().isEmpty() || others.events().isEmpty()) {
+      block(unit, cause, hold);
+      done.run();
+    } else {
+      block(others, cause, hold);
+      attempt(escrows, 1, done);
     }
-    // An erasure does not depend on the events before it.
-    return unit.events().entrySet().stream()
-        .filter(
-            part -> blocked.containsKey(part.getKey()) && !Erased.isRecord(part.getValue().get(0)))
-        .map(part -> "they share a batch with " + Keys.shown(part.getKey()))
-        .findFirst()
-        .orElse(null);
+  }
+
+  /**
+   * Returns the other parts of a batch that has counted as a duplicate only because its escrows had
+   * returned by themselves, before a crash; otherwise null.
+   */
+  private @Nullable Unit restAfterEscrows(Unit unit, Map<String, List<Dot>> written) {
+    Unit rest = unit.only(key -> List.of().equals(written.get(key)));
+    if (rest.events().isEmpty()) {
+      return null;
+    }
+    List<String> found =
+        written.keySet().stream().filter(key -> !rest.events().containsKey(key)).toList();
+    return !found.isEmpty() && found.stream().allMatch(this::isEscrow) ? rest : null;
+  }
+
+  private static boolean isForGood(Throwable error) {
+    return Failures.cause(error) instanceof UnrecoverableWriteException;
   }
 
   private static int attemptsAfter(Throwable error) {
@@ -143,12 +223,13 @@ final class TailWriter {
         return ATTEMPTS_WHILE_SLOW;
       }
     }
-    return ATTEMPTS;
+    return isForGood(error) ? 1 : ATTEMPTS;
   }
 
-  private void block(Unit unit, String cause) {
+  private void block(Unit unit, String cause, Hold hold) {
     for (String key : unit.events().keySet()) {
-      blocked.computeIfAbsent(key, it -> new BlockedEntity(key, unit.lsn(), cause, renamed(key)));
+      blocked.computeIfAbsent(key, it -> new BlockedEntity(key, unit.lsn(), cause, Map.of()));
+      holds.merge(key, hold, BinaryOperator.maxBy(Comparator.naturalOrder()));
     }
   }
 
@@ -177,7 +258,7 @@ final class TailWriter {
                           ? events.stream().map(it -> it.with(it.fields().voided())).toList()
                           : events,
                       unit.isBatch() ? name.request() : name,
-                      planOf(key).contextOf(first)));
+                      holds.containsKey(key) ? null : planOf(key).contextOf(first)));
             });
     if (unit.isBatch()) {
       return context.host.recover(parts);

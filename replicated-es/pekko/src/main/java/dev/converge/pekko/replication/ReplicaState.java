@@ -116,6 +116,11 @@ public interface ReplicaState {
     return false;
   }
 
+  /** Returns whether this node has acknowledged writes to an entity that it could not recover. */
+  default boolean hasUnrecovered(String key) {
+    return false;
+  }
+
   /**
    * Completes when so many replicas, this one included, have said that they hold all of {@code
    * rows}.

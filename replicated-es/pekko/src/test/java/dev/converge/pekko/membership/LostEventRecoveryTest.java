@@ -48,7 +48,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,6 +61,10 @@ class LostEventRecoveryTest {
   private final Map<String, List<CausalContext>> written = new ConcurrentHashMap<>();
   private final Map<String, Long> sequences = new HashMap<>();
   private final Set<String> failing = ConcurrentHashMap.newKeySet();
+
+  /** The entities that have their part of a batch already. */
+  private final Set<String> duplicates = ConcurrentHashMap.newKeySet();
+
   private final Set<ReplicaId> released = ConcurrentHashMap.newKeySet();
   private TestDatabase attic;
   private JournalDatabase former;
@@ -197,6 +200,32 @@ class LostEventRecoveryTest {
     assertThat(written.get("t|b")).hasSize(1);
     assertThat(written.get("t|c")).hasSize(1);
     eventually(() -> assertThat(released).containsExactly(former.self()));
+  }
+
+  @Test
+  void writesThatHaveOvertakenABlockedBatchAreNotWrittenAgainWithIt() {
+    write("a");
+    write("a", "counter", "escrow");
+    write("counter");
+    write("escrow");
+    failing.add("t|a 1");
+    assertThat(runUntil(LostEventRecovery::isDone).alarms()).hasSize(2);
+    assertThat(written).containsOnlyKeys("t|counter", "t|escrow");
+    assertThat(written.get("t|counter")).singleElement().isNull();
+    assertThat(written.get("t|escrow")).containsExactly(upTo(present, 0), upTo(present, 1));
+
+    failing.clear();
+    runUntil(it -> it.alarms().isEmpty());
+    assertThat(written).hasSize(3).allSatisfy((_, events) -> assertThat(events).hasSize(2));
+  }
+
+  @Test
+  void aBatchIsCompletedIfOnlyItsEscrowHadReturnedBeforeACrash() {
+    write("a", "escrow");
+    write("b", "retried");
+    duplicates.addAll(List.of("t|escrow", "t|retried"));
+    assertThat(runUntil(LostEventRecovery::isDone).alarms()).isEmpty();
+    assertThat(written).containsOnlyKeys("t|a");
   }
 
   @Test
@@ -393,9 +422,23 @@ class LostEventRecoveryTest {
 
     @Override
     public CompletionStage<Map<String, List<Dot>>> recover(List<LostWrite> batch) {
-      return CompletableFuture.completedFuture(
-          batch.stream()
-              .collect(Collectors.toMap(LostWrite::key, it -> List.of(add(it.key(), it.seen())))));
+      boolean isDuplicate = batch.stream().map(LostWrite::key).anyMatch(duplicates::contains);
+      Map<String, List<Dot>> dots = new HashMap<>();
+      for (LostWrite part : batch) {
+        List<Dot> earlier =
+            duplicates.contains(part.key()) ? List.of(new Dot(present.self(), 1)) : List.of();
+        dots.put(part.key(), isDuplicate ? earlier : List.of(add(part.key(), part.seen())));
+      }
+      return CompletableFuture.completedFuture(dots);
+    }
+
+    @Override
+    public LostWrite.Dependence dependenceOf(String key) {
+      return switch (key) {
+        case "t|escrow" -> LostWrite.Dependence.NONE;
+        case "t|counter" -> LostWrite.Dependence.BATCH;
+        default -> LostWrite.Dependence.ORDER_AND_BATCH;
+      };
     }
 
     private Dot add(String key, CausalContext seen) {

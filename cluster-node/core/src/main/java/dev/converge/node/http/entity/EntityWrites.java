@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.escrow.Escrow;
 import dev.converge.node.entity.GuardedType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.KeyedJson;
@@ -34,6 +35,7 @@ import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.WriteLevel;
 import dev.converge.pekko.WriteLevelNotReachedException;
+import dev.converge.pekko.entity.command.IssuedKey;
 import dev.converge.pekko.threads.Failures;
 import io.opentelemetry.context.Context;
 import java.util.ArrayList;
@@ -329,6 +331,7 @@ final class EntityWrites {
       }
       results.add(
           pipeline.add(
+              mayWait(type, each),
               Context.current()
                   .wrapSupplier(
                       () -> {
@@ -339,6 +342,14 @@ final class EntityWrites {
                       })));
     }
     return all(results).whenComplete((done, error) -> pipelines.release(isPipelined ? 1 : 0));
+  }
+
+  /**
+   * Returns whether a command may wait outside its entity's queue, where the next would pass it: a
+   * sale for units, or the retry with an issued key for its first attempt.
+   */
+  private static boolean mayWait(HostedType<?, ?, ?> type, JsonNode command) {
+    return Escrow.is(type.type()) || IssuedKey.mayBeIn(command.path("key").asText());
   }
 
   private <C, E, S> CompletionStage<Done> one(

@@ -30,13 +30,17 @@ final class Pipeline {
     return !turn.isDone();
   }
 
-  /** Starts a task in its turn, and returns its result. The task must neither throw nor fail. */
-  <T> CompletableFuture<T> add(Supplier<CompletionStage<T>> task) {
+  /**
+   * Starts a task in its turn, and returns its result. The task must neither throw nor fail.
+   *
+   * @param endsGroup whether the next task must wait for the end of this one
+   */
+  <T> CompletableFuture<T> add(boolean endsGroup, Supplier<CompletionStage<T>> task) {
     CompletableFuture<CompletionStage<T>> started = turn.thenApply(before -> task.get());
     CompletableFuture<T> result = started.thenCompose(Function.identity());
     group.add(result);
     turn = started;
-    if (group.size() == depth) {
+    if (endsGroup || group.size() == depth) {
       turn = CompletableFuture.allOf(group.toArray(CompletableFuture[]::new));
       group.clear();
     }

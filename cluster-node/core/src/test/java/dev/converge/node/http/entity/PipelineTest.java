@@ -20,6 +20,7 @@ class PipelineTest {
       assertThat(pipeline.wouldWait()).isEqualTo(task >= 3);
       results.add(
           pipeline.add(
+              false,
               () -> {
                 started.add(task);
                 return ends.get(task);

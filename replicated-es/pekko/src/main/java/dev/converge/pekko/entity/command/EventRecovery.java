@@ -9,9 +9,12 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.entity.memory.Schema;
 import dev.converge.pekko.entity.memory.UnreadableException;
+import dev.converge.pekko.replication.LostWrite;
+import dev.converge.pekko.replication.UnrecoverableWriteException;
 import dev.converge.pekko.types.EventRecord;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the lost events of a former incarnation again, as events of this replica. */
 public final class EventRecovery {
@@ -21,16 +24,16 @@ public final class EventRecovery {
   /**
    * How a lost write relates to the events of its entity.
    *
-   * @param seen what its author had seen, with the new dots of recovered events
+   * @param seen see {@link LostWrite#seen}
    * @param belowFloor the events that every new event of this replica must have seen
    */
-  public record Past(CausalContext seen, VersionVector belowFloor) {}
+  public record Past(@Nullable CausalContext seen, VersionVector belowFloor) {}
 
   /**
    * Recovers an event, unless its request id was already applied. The command was decided when the
    * event was first written, so it is not decided again.
    *
-   * @throws EntityUnavailableException if its outcome depends on events beyond the offline horizon
+   * @throws UnrecoverableWriteException if its outcome depends on a context that it cannot keep
    * @throws UnreadableException if its payload cannot be read
    * @throws RefoldNeededException if its context needs events that have left memory; nothing is
    *     changed then
@@ -56,16 +59,16 @@ public final class EventRecovery {
         && fields.ruling() == null) {
       fields = fields.checkedAgainstTimers();
     }
-    CausalContext seen = past.seen().vector().covers(past.belowFloor()) ? past.seen() : null;
+    CausalContext seen =
+        past.seen() != null && past.seen().vector().covers(past.belowFloor()) ? past.seen() : null;
     // As for a stale command, a full context is allowed only where it cannot change the outcome.
     if (seen == null
         && !fields.isVoid()
         && (fields.ruling() != null
             || ContextProbe.matters(live.kind(), live.replica(), events, live.clock().now()))) {
-      throw new EntityUnavailableException(
+      throw new UnrecoverableWriteException(
           "event %s may conflict with writes from beyond the offline horizon, and cannot be merged; repeat the change if it is still wanted"
-              .formatted(former.get(0).dot()),
-          null);
+              .formatted(former.get(0).dot()));
     }
     PreparedEvents<E> prepared = PreparedEvents.of(live, events, name, fields, seen, null);
     if (written.eventsAfter() == 0) {
@@ -73,10 +76,9 @@ public final class EventRecovery {
     }
     PreparedEvents<E> together = prepared.together(live);
     if (!together.isTogether()) {
-      throw new EntityUnavailableException(
+      throw new UnrecoverableWriteException(
           "event %s and the others of its command are too large to be written again as one command; repeat the change if it is still wanted"
-              .formatted(former.get(0).dot()),
-          null);
+              .formatted(former.get(0).dot()));
     }
     return together;
   }

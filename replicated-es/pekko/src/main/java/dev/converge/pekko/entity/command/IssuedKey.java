@@ -36,10 +36,15 @@ public record IssuedKey(OriginId name, Dot first, int count, HybridTimestamp tim
             + (":" + events.get(events.size() - 1).time()));
   }
 
+  /** Returns false if a caller's key is certainly not an issued one. */
+  public static boolean mayBeIn(String key) {
+    return key.contains(PREFIX);
+  }
+
   /** Returns the issued key in a command's options; null if it has none or another key. */
   public static @Nullable IssuedKey in(RunOptions options) {
     OriginId given = options.request();
-    if (given == null || !given.value().contains(PREFIX)) {
+    if (given == null || !mayBeIn(given.value())) {
       return null;
     }
     boolean isShared = given.value().startsWith(PREFIX);
