@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.converge.pekko.Deploys.Balance;
 import dev.converge.pekko.Deploys.Paid;
 import dev.converge.pekko.TestCluster.Node;
+import dev.converge.pekko.entity.FaultyCommands;
 import dev.converge.pekko.wire.CborRecords;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a node does with the little that it may know of a member's linearizable option. */
 @Tag("integration")
@@ -72,6 +75,24 @@ class LinearizableOptionsTest {
     eventually(
         () -> {
           cluster.settle();
+          assertThat(paid).isCompleted();
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void the_queue_moves_on_after_a_step_of_a_turn_has_thrown(FaultyCommands fault) {
+    Node node = cluster.start("n1", LINEARIZABLE);
+    join(node.entities.exchangeTypes());
+
+    CompletableFuture<?> failed =
+        fault.submit(node.entities.own().hosting(), LINEARIZABLE.key("a"));
+    CompletableFuture<?> paid = node.get(LINEARIZABLE, "a").run(new Paid(1)).toCompletableFuture();
+
+    eventually(
+        () -> {
+          cluster.settle();
+          assertThat(failed).isCompletedExceptionally();
           assertThat(paid).isCompleted();
         });
   }

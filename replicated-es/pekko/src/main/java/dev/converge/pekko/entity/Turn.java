@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +61,7 @@ final class Turn {
   private final Sequencer.Lane lane;
   private final List<QueuedCommand> commands;
   private final Consumer<End> onEnd;
+  private final AtomicBoolean hasEnded = new AtomicBoolean();
   private boolean hasPassedBarrier;
   private long pauseMillis;
   private long startedAt;
@@ -93,10 +95,31 @@ final class Turn {
 
   /** Runs the commands that have not ended, or ends the turn. */
   void attempt() {
+    step(this::attemptOpen);
+  }
+
+  /** Ends the turn if a step throws, because the entity's queue would never move again. */
+  private void step(Runnable step) {
+    try {
+      step.run();
+    } catch (Throwable e) {
+      LOG.error("the linearizable commands to {} failed unexpectedly", Keys.shown(key), e);
+      commands.forEach(it -> it.abort(key, "an internal error; see the node's log"));
+      end();
+    }
+  }
+
+  private void end() {
+    if (hasEnded.compareAndSet(false, true)) {
+      onEnd.accept(new End(lastRound, callers, rivals));
+    }
+  }
+
+  private void attemptOpen() {
     List<QueuedCommand> open = open();
     String refusal = open.isEmpty() ? null : runtime.parts().replicas().refusesWrites();
     if (open.isEmpty()) {
-      onEnd.accept(new End(lastRound, callers, rivals));
+      end();
     } else if (refusal != null) {
       fail(new EntityUnavailableException(refusal, null));
     } else if (!runtime.options().areKnown(Keys.typeOf(key))) {
@@ -121,7 +144,9 @@ final class Turn {
       previous = attempt;
     }
     CompletableFuture.allOf(runs.toArray(CompletableFuture[]::new))
-        .thenRun(() -> confirm(runs.stream().map(CompletableFuture::join).toList(), rows));
+        .whenComplete(
+            (_, _) ->
+                step(() -> confirm(runs.stream().map(CompletableFuture::join).toList(), rows)));
   }
 
   /** Records an attempt's response, and fails its command if the entity has not decided it. */
@@ -262,22 +287,25 @@ final class Turn {
   /** Continues off the threads of the journal and the replication, which user code must not use. */
   private <T> void then(CompletionStage<T> stage, Consumer<T> next) {
     stage.whenCompleteAsync(
-        (value, error) -> {
-          if (error == null) {
-            next.accept(value);
-          } else if (Failures.cause(error) instanceof EntityErasedException erased) {
-            confirm(erased);
-          } else {
-            Throwable cause = Failures.cause(error);
-            String why =
-                cause instanceof TimeoutException
-                    ? "the entity did not respond"
-                    : WriteProgress.reason(cause);
-            commands.forEach(it -> it.abort(key, why));
-            attempt();
-          }
-        },
+        (value, error) ->
+            step(
+                error == null
+                    ? () -> next.accept(value)
+                    : () -> afterFailed(Failures.cause(error))),
         runtime.executor());
+  }
+
+  private void afterFailed(Throwable cause) {
+    if (cause instanceof EntityErasedException erased) {
+      confirm(erased);
+      return;
+    }
+    String why =
+        cause instanceof TimeoutException
+            ? "the entity did not respond"
+            : WriteProgress.reason(cause);
+    commands.forEach(it -> it.abort(key, why));
+    attempt();
   }
 
   private void fail(Throwable why) {
