@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,6 +85,14 @@ final class Escrows {
     return peers;
   }
 
+  /** Returns the members of the replica set as holders; empty before this node is in one. */
+  Set<String> members() {
+    ReplicaSet set = runtime.parts().replicas().set();
+    return set == null
+        ? Set.of()
+        : set.members().stream().map(this::holder).collect(Collectors.toSet());
+  }
+
   /** Returns whether an active member is reconnecting, and so will soon be among the peers. */
   boolean expectsPeer() {
     ReplicaSet active = runtime.parts().replicas().activeSet();
@@ -139,9 +148,8 @@ final class Escrows {
   }
 
   private void requireNoMember(String holder) {
-    ReplicaSet set = runtime.parts().replicas().set();
-    if (holder.startsWith(Escrow.node(""))
-        && (set == null || set.members().stream().map(this::holder).anyMatch(holder::equals))) {
+    Set<String> members = members();
+    if (holder.startsWith(Escrow.node("")) && (members.isEmpty() || members.contains(holder))) {
       throw new CommandRefusedException(
           holder + " may still sell its share; retire that node before you reclaim the share");
     }

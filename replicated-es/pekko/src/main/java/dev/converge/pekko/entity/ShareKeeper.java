@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Looks at each escrow after it has changed, gives away what this node can spare, and notes
- * oversales. It stores no progress: after a start, and when a peer becomes reachable, it goes
- * through all escrows. A reaction would not do, because it runs only at the node of the event.
+ * oversales. It stores no progress: it goes through all escrows after a start, and for a peer that
+ * it has not reached since. A reaction would not do, because it runs only at the node of the event.
  * Thread-safe.
  */
 final class ShareKeeper {
@@ -31,6 +31,7 @@ final class ShareKeeper {
   private static final int AT_ONCE = 32;
   private static final int SCANNED_PER_TICK = 500;
   private static final int TICKS_PER_RETRY = 5;
+  private static final int MAX_REMEMBERED = 100_000;
 
   private final Escrows escrows;
   private final String prefix;
@@ -41,7 +42,7 @@ final class ShareKeeper {
   private final Set<String> due = new LinkedHashSet<>();
   private final Set<String> running = new HashSet<>();
   private final Set<String> failed = new HashSet<>();
-  private Set<String> reached = Set.of();
+  private final UnlevelledEscrows unlevelled = new UnlevelledEscrows(MAX_REMEMBERED);
   private boolean needsScan = true;
   private boolean isScanning;
   private long ticks;
@@ -138,6 +139,9 @@ final class ShareKeeper {
               });
     }
     Distribute how = levelling(id);
+    synchronized (this) {
+      unlevelled.levelled(id, how.peers());
+    }
     return view.decide(how) == null ? CompletableFuture.allOf() : escrows.distribute(id, how);
   }
 
@@ -148,13 +152,17 @@ final class ShareKeeper {
   /** Called every second. */
   void tick() {
     Set<String> peers = escrows.sellers();
+    Set<String> members = escrows.members();
     String after;
     synchronized (this) {
-      needsScan |= !reached.containsAll(peers);
-      reached = peers;
-      if (++ticks % TICKS_PER_RETRY == 0 && !failed.isEmpty()) {
-        due.addAll(failed);
+      UnlevelledEscrows.Due again = unlevelled.take(peers, members);
+      needsScan |= again.isAll();
+      boolean hasWork = due.addAll(again.ids());
+      if (++ticks % TICKS_PER_RETRY == 0) {
+        hasWork |= due.addAll(failed);
         failed.clear();
+      }
+      if (hasWork) {
         escrows.runtime.executor().execute(this::work);
       }
       if (scanned == null && needsScan) {
