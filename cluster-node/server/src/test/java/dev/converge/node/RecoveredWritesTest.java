@@ -20,7 +20,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -140,6 +143,82 @@ class RecoveredWritesTest {
       await("the repaired entity")
           .until(() -> state(cluster, 0, "gated/held").path("owner").asText().equals("ada"));
     }
+  }
+
+  @Test
+  void aNodeThatIsSuspendedAgainWhileItRecoversKeepsItsIndexes(@TempDir Path folder) {
+    Set<String> slow = ConcurrentHashMap.newKeySet();
+    EntityType<ClaimType.Request, ClaimType.Request, ClaimType.State> gated =
+        EntityType.of(
+            "gated",
+            ClaimType.Request.class,
+            id -> {
+              if (slow.contains(id)) {
+                throw new CompletionException(new TimeoutException());
+              }
+              return ClaimType.TYPE.factory().apply(id);
+            });
+    Deployment deployment = new Deployment(Resolver.FIELD_MERGE, node -> node.serve(gated));
+    try (ClockedCluster cluster =
+            new ClockedCluster(folder, 3, TestClock.inThePast(), () -> DatabaseConfig.DEFAULT);
+        LogCapture log = new LogCapture()) {
+      cluster.restartEndedNodes();
+      cluster.settings("converge { replicas.suspend-after = 2s, indexes.note.by-a = fields.a }");
+      cluster.start(deployment, 0, 1, 2);
+      Suspensions.awaitConsent(cluster);
+      patch(cluster, 2, "note/n?write=final", "'a':0");
+      assertThat(indexed(cluster, 0)).containsExactly("n");
+
+      suspendThird(cluster);
+      patch(cluster, 2, "note/n", "'a':1");
+      for (String id : List.of("first", "last")) {
+        run(cluster, 2, "gated/" + id, "'request','takes':true,'owner':'ada','value':'v'");
+      }
+      cluster.forgetAcknowledgements();
+      slow.addAll(List.of("first", "last"));
+      List.of(0, 1).forEach(node -> cluster.node(node).faults().heal());
+      await("the recovery").untilAsserted(() -> assertFields(cluster, "note/n", "'a':1"));
+
+      suspendThird(cluster);
+      slow.remove("first");
+      await("a second tail")
+          .ignoreExceptions()
+          .until(
+              () ->
+                  cluster
+                          .node(2)
+                          .partitions()
+                          .get(0)
+                          .database()
+                          .persistenceIds("gated", "", 1)
+                          .size()
+                      == 1);
+      List.of(0, 1).forEach(node -> cluster.node(node).faults().heal());
+      await("the second return")
+          .until(() -> state(cluster, 0, "gated/first").path("owner").asText().equals("ada"));
+      slow.clear();
+
+      await("the index")
+          .ignoreExceptions()
+          .untilAsserted(() -> assertThat(indexed(cluster, 1)).containsExactly("n"));
+      assertThat(indexed(cluster, 0)).isEmpty();
+      assertThat(log.containing("its unreplicated writes are in the attic")).hasSize(2);
+      assertThat(log.containing("another incarnation")).isEmpty();
+    }
+  }
+
+  private static void suspendThird(ClockedCluster cluster) {
+    List.of(0, 1).forEach(node -> cluster.node(node).faults().cut(Set.of("node-3")));
+    await("the suspension")
+        .until(() -> !cluster.node(0).partitions().get(0).replicas().suspended().isEmpty());
+  }
+
+  private static List<String> indexed(ClockedCluster cluster, int a) {
+    return cluster
+        .get(2, "/v1/entities/note?index=by-a&states=true&equal=" + a)
+        .expect(200)
+        .body()
+        .findValuesAsText("id");
   }
 
   @Test

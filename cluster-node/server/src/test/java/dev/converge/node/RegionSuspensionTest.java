@@ -65,7 +65,7 @@ class RegionSuspensionTest {
       assertThat(us.node(1).partitions().open())
           .as("the partitions have returned in place")
           .hasSize(PARTITIONS)
-          .allMatch(it -> Handover.removedTailOf(it.database()).isPresent());
+          .allMatch(it -> !Handover.removedTailsOf(it.database()).isEmpty());
 
       // A partition that moves must not recover the tail again.
       us.start(2);

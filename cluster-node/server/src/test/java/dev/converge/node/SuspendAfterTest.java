@@ -318,6 +318,6 @@ class SuspendAfterTest {
     awaitConfirmations(2, 2 * round * ORDERS);
     assertThat(cluster.node(2).partitions().open())
         .as("a return in place")
-        .anyMatch(it -> Handover.removedTailOf(it.database()).isPresent());
+        .anyMatch(it -> !Handover.removedTailsOf(it.database()).isEmpty());
   }
 }

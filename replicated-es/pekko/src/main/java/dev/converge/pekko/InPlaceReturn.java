@@ -3,18 +3,23 @@ package dev.converge.pekko;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.entity.hooks.HookMarks;
+import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.journal.JournalConnections;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.TailRows;
 import dev.converge.pekko.membership.Handover;
+import dev.converge.pekko.membership.MembershipException;
 import dev.converge.pekko.membership.Tail;
 import dev.converge.pekko.snapshot.SnapshotHeader;
+import dev.converge.pekko.types.WireException;
 import java.sql.SQLException;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
 
 /**
  * Gives a suspended member's journal to its successor, without its {@link Tail}. Blocks.
@@ -46,6 +51,7 @@ final class InPlaceReturn {
    *
    * @param present opens the journal again
    * @param next creates the next database, with the id of {@code old}
+   * @throws JournalException if a step fails for a reason that a copy would not remove
    */
   static void run(
       Handover handover,
@@ -76,10 +82,18 @@ final class InPlaceReturn {
       }
       // Only the journal can tell whether a failed commit has taken place.
       try (JournalDatabase journal = present.get()) {
-        if (journal.self().equals(former)) {
+        if (!journal.self().equals(former)) {
+          LOG.warn("{} returns as {}, despite this failure", former, journal.self(), e);
+        } else if (needsCopy(e)) {
           LOG.warn("{} needs a copy of a member's journal: {}", former, e.getMessage());
           place.dropAttic(former);
           handover.askForCopy(journal).toCompletableFuture().join();
+        } else {
+          LOG.error("{} cannot move its unreplicated writes to the attic", former, e);
+          throw new JournalException(
+              "%s cannot return after its suspension: %s. Its journal is intact; remove the cause, such as a full disk, and start the node again"
+                  .formatted(former, e.getMessage()),
+              e);
         }
       } catch (CompletionException failure) {
         throw new JournalException(
@@ -88,7 +102,21 @@ final class InPlaceReturn {
     }
   }
 
-  /** The next opening tries again, which is far cheaper than a copy. */
+  /** A copy helps only if the tail cannot be proved removable, or if the journal is damaged. */
+  private static boolean needsCopy(RuntimeException error) {
+    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+      if (cause instanceof MembershipException
+          || cause instanceof DamagedRowException
+          || cause instanceof WireException
+          || (cause instanceof SQLiteException sqlite
+              && (sqlite.getErrorCode() & 0xFF) == SQLiteErrorCode.SQLITE_CORRUPT.code)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The journal cannot be opened now, and the next opening tries again. */
   private static boolean isOutage(RuntimeException error) {
     for (Throwable cause = error; cause != null; cause = cause.getCause()) {
       if (cause instanceof SQLException sql && JournalConnections.isOfServer(sql)) {

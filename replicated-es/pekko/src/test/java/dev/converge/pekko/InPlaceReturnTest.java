@@ -184,8 +184,8 @@ class InPlaceReturnTest {
       assertThat(journal.persistenceIds("", "", 9)).containsExactly("a", "untouched");
       assertThat(journal.marks("a")).isEmpty();
       assertThat(journal.marks("untouched")).hasSize(1);
-      assertThat(Handover.removedTailOf(journal))
-          .contains(
+      assertThat(Handover.removedTailsOf(journal))
+          .containsExactly(
               new RemovedTail(SELF, SUCCESSOR, Map.of(SELF, 1L, THREE, 1L), List.of("a", "b")));
       assertThat(HexFormat.of().formatHex(journal.state(RemovedTail.STATE).orElseThrow()))
           .isEqualTo(
@@ -263,6 +263,31 @@ class InPlaceReturnTest {
     }
   }
 
+  @Test
+  void earlierReturnsAreKeptAsFarAsTheyLeadToThisOne() {
+    smallHistory();
+    suspend(TestDatabase.Kind.SQLITE);
+    RemovedTail earlier = new RemovedTail(TWO, SELF, Map.of(TWO, 3L), List.of("c"));
+    RemovedTail unrelated = new RemovedTail(SUCCESSOR, THREE, Map.of(), List.of());
+    try (JournalDatabase journal = database.open()) {
+      await(journal.putState(RemovedTail.STATE, earlier.encode()));
+      await(journal.putState(RemovedTail.EARLIER, RemovedTail.encodeAll(List.of(unrelated))));
+    }
+
+    try (ReplicaHome home = open()) {
+      JournalDatabase journal = home.database();
+      assertThat(Handover.removedTailsOf(journal).stream().reduce(RemovedTail::then))
+          .contains(
+              new RemovedTail(
+                  TWO, SUCCESSOR, Map.of(SELF, 1L, TWO, 3L, THREE, 1L), List.of("c", "a", "b")));
+      assertThat(HexFormat.of().formatHex(journal.state(RemovedTail.EARLIER).orElseThrow()))
+          .isEqualTo(
+              "01011e" // the version, one return, and its length
+                  + "01066e6f64652d3201066e6f64652d3101"
+                  + "01066e6f64652d320103010163");
+    }
+  }
+
   private static final class Crash extends Error {
     private static final long serialVersionUID = 1L;
   }
@@ -318,18 +343,22 @@ class InPlaceReturnTest {
   }
 
   @Test
-  void aRemovalThatFailsAtItsLastStatementKeepsEveryRow() throws SQLException {
+  void aRemovalThatFailsForAnotherReasonKeepsEveryRowAndIsRepeated() throws SQLException {
     smallHistory();
     suspend(TestDatabase.Kind.SQLITE);
     database.run(
         "CREATE TRIGGER refuse BEFORE UPDATE ON converge_replica"
-            + " BEGIN SELECT RAISE(ABORT, 'refused'); END");
+            + " BEGIN SELECT RAISE(ABORT, 'no space'); END");
 
-    assertNeedsCopy();
+    assertThatThrownBy(this::open)
+        .hasMessageContainingAll("cannot return", "no space", "start the node again");
 
-    try (ReplicaHome home = open()) {
-      assertThat(logsOf(home.database())).isEqualTo(shown(rows));
+    try (JournalDatabase journal = database.open()) {
+      assertThat(logsOf(journal)).isEqualTo(shown(rows));
+      assertThat(SuspendedJournal.wantsCopy(journal)).isFalse();
     }
+    database.run("DROP TRIGGER refuse");
+    assertHasReturned();
   }
 
   @ParameterizedTest

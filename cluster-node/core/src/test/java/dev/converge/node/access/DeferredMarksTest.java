@@ -68,7 +68,7 @@ class DeferredMarksTest {
   private GroupFile open(String name) throws SQLException {
     return new GroupFile(
         folder.resolve(name),
-        new Renewal(SELF, Optional.empty(), key -> true),
+        new Renewal(SELF, List.of(), key -> true),
         "rules",
         Set.of("i"),
         () -> at(held),

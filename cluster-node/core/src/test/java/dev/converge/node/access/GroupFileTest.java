@@ -25,7 +25,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -52,12 +51,7 @@ class GroupFileTest {
 
   private GroupFile open(Path folder, String rules) throws SQLException {
     return new GroupFile(
-        folder,
-        new Renewal(SELF, Optional.empty(), key -> true),
-        rules,
-        Set.of(),
-        () -> at(held),
-        group);
+        folder, new Renewal(SELF, List.of(), key -> true), rules, Set.of(), () -> at(held), group);
   }
 
   private GroupChanges write(GroupFile file, GroupFile.Change change) throws SQLException {
@@ -97,7 +91,7 @@ class GroupFileTest {
     }
     held = 2;
     ReplicaId successor = new ReplicaId(SELF.name(), 99);
-    var removed = Optional.of(new RemovedTail(SELF, successor, Map.of(SELF, 2L), List.of("job|3")));
+    var removed = List.of(new RemovedTail(SELF, successor, Map.of(SELF, 2L), List.of("job|3")));
     for (int start = 0; start < 3; start++) {
       Renewal renewal = new Renewal(successor, removed, key -> true);
       try (GroupFile file =

@@ -58,7 +58,7 @@ class SortKeysTest {
   private GroupFile open(String... indexes) throws SQLException {
     return new GroupFile(
         folder,
-        new Renewal(ReplicaId.of("n"), Optional.empty(), key -> true),
+        new Renewal(ReplicaId.of("n"), List.of(), key -> true),
         "rules",
         Set.of(indexes),
         VersionVector::empty,

@@ -20,7 +20,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -46,7 +45,7 @@ class ScopeIndexTest {
   }
 
   private ScopeIndex open(ReplicaId self) throws SQLException {
-    return open(new Renewal(self, Optional.empty(), key -> true));
+    return open(new Renewal(self, List.of(), key -> true));
   }
 
   private ScopeIndex open(Renewal renewal) throws SQLException {
@@ -100,7 +99,7 @@ class ScopeIndexTest {
     }
     held = held.with(A, 2);
     ReplicaId successor = new ReplicaId(A.name(), 99);
-    var removed = Optional.of(new RemovedTail(A, successor, Map.of(A, 2L), List.of("t|x", "t|z")));
+    var removed = List.of(new RemovedTail(A, successor, Map.of(A, 2L), List.of("t|x", "t|z")));
     for (int start = 0; start < 2; start++) {
       try (ScopeIndex index = open(new Renewal(successor, removed, key -> !key.equals("t|z")))) {
         assertThat(index.since(VersionVector.empty(), ALL, "", 9).orElseThrow().keys())

@@ -12,13 +12,13 @@ import java.util.function.Predicate;
 
 /**
  * Decides whether a derived file belongs to a journal, and which of its entries are outdated
- * because a return in place has removed a tail. The file keeps naming the journal's former id until
+ * because returns in place have removed tails. The file keeps naming the journal's former id until
  * those are renewed, so the renewal begins again after a crash. For one opening of a file; not
  * thread-safe.
  */
 public final class Renewal {
   private final ReplicaId journal;
-  private final Optional<RemovedTail> removed;
+  private final List<RemovedTail> removed;
   private final Predicate<String> isStored;
 
   /** Present while the file has outdated entries. */
@@ -30,10 +30,10 @@ public final class Renewal {
    * Creates the renewal of a file that is not opened yet.
    *
    * @param journal see {@link Handover#journalIdOf}
-   * @param removed see {@link Handover#removedTailOf}
+   * @param removed see {@link Handover#removedTailsOf}
    * @param isStored whether the journal has a row or a snapshot of an entity
    */
-  public Renewal(ReplicaId journal, Optional<RemovedTail> removed, Predicate<String> isStored) {
+  public Renewal(ReplicaId journal, List<RemovedTail> removed, Predicate<String> isStored) {
     this.isStored = isStored;
     this.journal = journal;
     this.removed = removed;
@@ -43,13 +43,16 @@ public final class Renewal {
   public static Renewal of(JournalDatabase log) {
     return new Renewal(
         Handover.journalIdOf(log),
-        Handover.removedTailOf(log),
+        Handover.removedTailsOf(log),
         key -> log.persistenceIds(key, "", 1).contains(key));
   }
 
   /** Returns whether a file that has stored this {@link #owner} can be used, and begins if so. */
   public boolean accepts(String owner) {
-    due = removed.filter(tail -> owner.equals(name(tail.before())));
+    due =
+        removed.stream()
+            .dropWhile(tail -> !owner.equals(name(tail.before())))
+            .reduce(RemovedTail::then);
     return owner.equals(owner());
   }
 

@@ -19,7 +19,6 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -49,11 +48,7 @@ class IndexFileLimitsTest {
 
   private IndexFile open() throws SQLException {
     return new IndexFile(
-        folder,
-        new Renewal(SELF, Optional.empty(), key -> true),
-        () -> held,
-        List.of(INDEX),
-        group);
+        folder, new Renewal(SELF, List.of(), key -> true), () -> held, List.of(INDEX), group);
   }
 
   private static void put(IndexFile file, String id, int value) throws SQLException {

@@ -97,11 +97,7 @@ class IndexFileTest {
 
   private IndexFile open(ReplicaId self, IndexDefinition... indexes) throws SQLException {
     return new IndexFile(
-        folder,
-        new Renewal(self, Optional.empty(), key -> true),
-        () -> held,
-        List.of(indexes),
-        group);
+        folder, new Renewal(self, List.of(), key -> true), () -> held, List.of(indexes), group);
   }
 
   private static void put(IndexFile file, String id, JsonNode state, IndexDefinition... indexes)

@@ -31,7 +31,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -64,7 +63,7 @@ class TextIndexTest {
     file =
         new IndexFile(
             folder,
-            new Renewal(IndexFileTest.SELF, Optional.empty(), key -> true),
+            new Renewal(IndexFileTest.SELF, List.of(), key -> true),
             VersionVector::empty,
             List.of(index),
             group);

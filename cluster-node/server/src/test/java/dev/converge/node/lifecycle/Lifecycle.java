@@ -410,7 +410,7 @@ final class Lifecycle implements AutoCloseable {
             () ->
                 cluster.node(2).isReady()
                     && NodeInternals.partitions(cluster.node(2)).open().stream()
-                        .anyMatch(it -> Handover.removedTailOf(it.database()).isPresent())
+                        .anyMatch(it -> !Handover.removedTailsOf(it.database()).isEmpty())
                     && NodeInternals.partitions(cluster.node(0)).open().stream()
                         .noneMatch(it -> it.replicas().hasPendingTail()));
   }

@@ -137,9 +137,9 @@ class ReturnInPlaceTest {
           .ignoreExceptions()
           .until(
               () ->
-                  Handover.removedTailOf(
+                  !Handover.removedTailsOf(
                               NodeInternals.partitions(cluster.node(3)).get(0).database())
-                          .isPresent()
+                          .isEmpty()
                       && cluster.node(3).isReady());
 
       assertThat(titled(cluster, 2)).isEmpty();

@@ -125,7 +125,7 @@ final class TailHistories implements AutoCloseable {
     awaitReturn();
 
     assertThat(journals(ISOLATED))
-        .allMatch(it -> Handover.removedTailOf(it).isPresent() == isInPlace);
+        .allMatch(it -> Handover.removedTailsOf(it).isEmpty() != isInPlace);
     Map<String, Object> result = new TreeMap<>();
     result.put("indexes", indexes(ISOLATED));
     assertThat(indexedByBuilds() == built).as("no index was rebuilt").isEqualTo(isInPlace);

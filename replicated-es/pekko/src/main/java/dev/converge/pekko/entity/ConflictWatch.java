@@ -68,7 +68,9 @@ final class ConflictWatch {
         List<String> pending = new ArrayList<>(stored.notLoaded());
         if (!runtime.log().held().covers(scanned)) {
           // The removed events may have opened or resolved conflicts.
-          RemovedTail.in(runtime.log()).ifPresent(tail -> pending.addAll(tail.keys()));
+          RemovedTail.in(runtime.log()).stream()
+              .filter(tail -> !tail.cut(scanned).equals(scanned))
+              .forEach(tail -> pending.addAll(tail.keys()));
         }
         progress = new ConflictScan.Progress(scanned, pending, stored.sweeps(), stored.types());
         stored.keys().stream().filter(key -> !runtime.isErased(key)).forEach(conflicted::add);

@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
- * What a journal's last return in place has removed, so that whatever was derived from the journal
+ * What a return in place has removed from a journal, so that whatever was derived from the journal
  * before can be renewed instead of rebuilt.
  *
  * <p>For Converge's own modules; not part of the API.
@@ -24,14 +25,40 @@ import java.util.TreeMap;
  */
 public record RemovedTail(
     ReplicaId before, ReplicaId after, Map<ReplicaId, Long> cutOffs, List<String> keys) {
-  /** The name of the stored value. */
+  /** The name of the value with the last return. */
   public static final String STATE = "removed-tail";
+
+  /** The name of the value with the returns before that one. */
+  public static final String EARLIER = "earlier-removed-tails";
 
   private static final int FORMAT_VERSION = 1;
 
-  /** Reads the value; empty also if a newer release wrote it, which costs a rebuild. May block. */
-  public static Optional<RemovedTail> in(ReplicaLog log) {
-    return log.state(STATE).filter(bytes -> bytes[0] == FORMAT_VERSION).map(RemovedTail::decode);
+  /**
+   * Reads the last returns that followed each other directly, oldest first. It omits what a newer
+   * release wrote, which costs a rebuild. May block.
+   */
+  public static List<RemovedTail> in(ReplicaLog log) {
+    List<RemovedTail> tails = new ArrayList<>();
+    readable(log, STATE).map(RemovedTail::decode).ifPresent(tails::add);
+    for (RemovedTail it :
+        readable(log, EARLIER).map(RemovedTail::decodeAll).orElse(List.of()).reversed()) {
+      if (!tails.isEmpty() && it.after.equals(tails.getFirst().before)) {
+        tails.addFirst(it);
+      }
+    }
+    return tails;
+  }
+
+  private static Optional<byte[]> readable(ReplicaLog log, String state) {
+    return log.state(state).filter(bytes -> bytes[0] == FORMAT_VERSION);
+  }
+
+  /** Returns what this return and the next one have removed together. */
+  public RemovedTail then(RemovedTail next) {
+    Map<ReplicaId, Long> lowest = new TreeMap<>(cutOffs);
+    next.cutOffs.forEach((origin, lsn) -> lowest.merge(origin, lsn, Math::min));
+    List<String> both = Stream.concat(keys.stream(), next.keys.stream()).distinct().toList();
+    return new RemovedTail(before, next.after, lowest, both);
   }
 
   /** Returns log positions without the removed rows. */
@@ -49,6 +76,24 @@ public record RemovedTail(
     out.writeVarint(keys.size());
     keys.forEach(out::writeString);
     return out.toByteArray();
+  }
+
+  /** Returns the value of {@link #EARLIER}. */
+  public static byte[] encodeAll(List<RemovedTail> tails) {
+    BinaryWriter out = new BinaryWriter().writeByte(FORMAT_VERSION).writeVarint(tails.size());
+    tails.forEach(tail -> out.writeBytes(tail.encode()));
+    return out.toByteArray();
+  }
+
+  private static List<RemovedTail> decodeAll(byte[] bytes) {
+    BinaryReader in = new BinaryReader(bytes, DecodingLimits.INPUT_SIZE);
+    in.readByte();
+    List<RemovedTail> tails = new ArrayList<>();
+    for (int left = in.readCount(1); left > 0; left--) {
+      tails.add(decode(in.readBytes()));
+    }
+    in.expectEnd();
+    return tails;
   }
 
   private static BinaryWriter write(BinaryWriter out, ReplicaId replica) {

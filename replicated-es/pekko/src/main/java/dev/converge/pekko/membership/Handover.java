@@ -10,6 +10,7 @@ import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.membership.frontier.LogSummary;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -92,9 +93,13 @@ public record Handover(ReplicaId successor, Way way, ReplicaId journalId, long r
         .orElse(log.self());
   }
 
-  /** Returns what a journal lost when it got its {@link #journalIdOf}, if known. May block. */
-  public static Optional<RemovedTail> removedTailOf(ReplicaLog log) {
-    return RemovedTail.in(log).filter(it -> it.after().equals(journalIdOf(log)));
+  /**
+   * Returns what a journal lost in the returns that led to its {@link #journalIdOf}, as far as that
+   * is known, oldest first. May block.
+   */
+  public static List<RemovedTail> removedTailsOf(ReplicaLog log) {
+    List<RemovedTail> tails = RemovedTail.in(log);
+    return tails.isEmpty() || tails.getLast().after().equals(journalIdOf(log)) ? tails : List.of();
   }
 
   /** Returns the {@link #recalledIn} with which a journal was handed over, or 0. May block. */

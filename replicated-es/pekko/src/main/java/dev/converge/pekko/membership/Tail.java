@@ -32,6 +32,7 @@ public final class Tail {
   /** With more entities, derived files are rebuilt, so that memory and the list stay bounded. */
   private static final int MAX_KEYS = 100_000;
 
+  private static final int MAX_EARLIER = 32;
   private static final int PAGE = 256;
   private static final long PAGE_BYTES = 4 << 20;
 
@@ -145,7 +146,7 @@ public final class Tail {
   /** Returns the named values of the journal in which the tail is saved, given this journal's. */
   public static Map<String, byte[]> savedStates(Map<String, byte[]> present) {
     Map<String, byte[]> states = new TreeMap<>(present);
-    states.keySet().removeAll(List.of(Handover.STATE, RemovedTail.STATE));
+    states.keySet().removeAll(List.of(Handover.STATE, RemovedTail.STATE, RemovedTail.EARLIER));
     states.put(ONLY, new byte[] {1});
     return states;
   }
@@ -162,7 +163,22 @@ public final class Tail {
       states.put(
           RemovedTail.STATE,
           new RemovedTail(handover.journalId(), successor, cutOffs, List.copyOf(keys)).encode());
+      states.put(RemovedTail.EARLIER, RemovedTail.encodeAll(earlierTails()));
     }
     return states;
+  }
+
+  /** Keeps the last returns too, because a derived file may not have been renewed since. */
+  private List<RemovedTail> earlierTails() {
+    List<RemovedTail> earlier = new ArrayList<>();
+    long all = keys.size();
+    for (RemovedTail tail : Handover.removedTailsOf(log).reversed()) {
+      all += tail.keys().size();
+      if (all > MAX_KEYS || earlier.size() == MAX_EARLIER) {
+        break;
+      }
+      earlier.addFirst(tail);
+    }
+    return earlier;
   }
 }
