@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import dev.converge.node.config.LifetimeSettings;
 import dev.converge.node.config.AccessSettings;
 import dev.converge.node.config.IndexSettings;
 import dev.converge.node.config.InvalidConfigException;
@@ -67,7 +68,7 @@ public record TypeWiring(
                 .applyTo(
                     ReadyMadeTypes.yielding(
                         ReadyMadeTypes.with(config.documents(), plugins), custom),
-                    nestedTypes(setup)));
+                    nestedTypes(setup), LifetimeSettings.from(setup.raw(), config)));
     served.addAll(setup.servedTypes());
     Stream.concat(setup.ownTypes().stream(), served.stream().map(HostedType::type))
         .forEach(

@@ -114,14 +114,14 @@ final class IdleTimers {
 
   private static StuckWork.Alarm alarm(DueTimer timer, Firing.Result result) {
     Throwable cause = result.cause();
-    String detail =
-        "%s of %s/%s has been due since %s: its command %s; clear or move the due time"
-            .formatted(
-                result.shown(timer.timer()),
-                timer.type(),
-                timer.id(),
-                result.due(),
-                cause == null ? "has left it set" : "was rejected (" + cause.getMessage() + ")");
+    String problem =
+        cause != null && result.due().equals(Firing.UNKNOWN_TIME)
+            ? "has no due time: " + cause.getMessage()
+            : "has been due since %s: its command %s; clear or move the due time"
+                .formatted(
+                    result.due(),
+                    cause == null ? "has left it set" : "was rejected (" + cause.getMessage() + ")");
+    String detail = "%s of %s/%s %s".formatted(result.shown(timer.timer()), timer.type(), timer.id(), problem);
     return new StuckWork.Alarm(AlarmKind.TIMER, new EntityKey(timer.type(), timer.id()), detail);
   }
 }

@@ -1,5 +1,6 @@
 package dev.converge.node.timer;
 
+import dev.converge.pekko.CommandRefusedException;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.VersionVector;
@@ -26,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The expiry or the purge of one type. Unlike a timer's command, it has no request id, which would
- * outlast the entity. It runs only if the entity has had no event since its due time was checked,
+ * outlast the entity. It runs only if no event has moved the due time since that was checked,
  * and the clocks of a majority prove that this time has passed. That time counts from the entity's
  * last write as {@link WriteTimes} dates it.
  *
@@ -41,6 +42,9 @@ record StageFiring<C, E, S>(
     implements DueWork {
   /** The floor rises about once an hour. */
   private static final Duration FLOOR_PAUSE = Duration.ofHours(1);
+
+  /** The events in which a stage's grace looks for its beginning. */
+  private static final int RECENT_EVENTS = 256;
 
   @SuppressWarnings("unchecked") // the lifetime was made for this type
   static <C, E, S> List<DueWork> of(
@@ -58,9 +62,11 @@ record StageFiring<C, E, S>(
 
   private static <C, E, S> DueWork of(
       EntityType<C, E, S> type, String name, Stage<C, S> stage, boolean awaitsFloor) {
+    // The index of 0.7.0 lacks the times that it could not read.
+    String id = "timers/" + name + " " + stage.when() + (stage.grace() == null ? "" : ", 2");
     IndexDefinition index =
         IndexDefinition.byTime(
-            type, "timers/" + name + " " + stage.when(), (state, last) -> key(stage, state, last));
+            type, id, (state, last) -> key(stage, state, last));
     return new StageFiring<>(type, name, stage, awaitsFloor, index);
   }
 
@@ -110,21 +116,33 @@ record StageFiring<C, E, S>(
               if (due == null) {
                 return result(Outcome.CANCELLED, now);
               }
-              if (due.isAfter(now) || !mayDelete(in, due)) {
-                return result(Outcome.MOVED, due);
-              }
-              if (awaitsFloor && !floor.covers(read.token().positions())) {
+              if (awaitsFloor && !due.isAfter(now) && !floor.covers(read.token().positions())) {
                 return result(Outcome.MOVED, now.plus(FLOOR_PAUSE));
               }
-              // The decision on a conflict is an event, so it brings the entity back into the
-              // index.
-              return ref.conflicts()
-                  .thenCompose(
-                      open ->
-                          open.isEmpty()
-                              ? fire(in, ref, read, due)
-                              : result(Outcome.CANCELLED, due));
+              return withGrace(ref, read, due).thenCompose(at -> runAt(in, ref, read, at, now));
             });
+  }
+
+  private CompletionStage<Instant> withGrace(
+      EntityRef<C, E, S> ref, EntityAnswer<S> read, Instant due) {
+    var grace = stage.grace();
+    if (grace == null || due.isAfter(Instant.ofEpochMilli(read.time().millis()))) {
+      return completedFuture(due);
+    }
+    return ref.history(Integer.MAX_VALUE - 1, 1)
+        .thenCompose(end -> ref.history(Math.max(0, end.total() - RECENT_EVENTS), RECENT_EVENTS))
+        .thenApply(recent -> grace.apply(due, recent));
+  }
+
+  private CompletionStage<Result> runAt(
+      PartitionTimers in, EntityRef<C, E, S> ref, EntityAnswer<S> read, Instant due, Instant now) {
+    if (due.isAfter(now) || !mayDelete(in, due)) {
+      return result(Outcome.MOVED, due);
+    }
+    // The decision on a conflict is an event, so it brings the entity back into the index.
+    return ref.conflicts()
+        .thenCompose(
+            open -> open.isEmpty() ? fire(in, ref, read, due, now) : result(Outcome.CANCELLED, due));
   }
 
   private boolean mayDelete(PartitionTimers in, Instant due) {
@@ -135,13 +153,21 @@ record StageFiring<C, E, S>(
 
   /** Checks again on the entity's thread, because the command may have waited. */
   private CompletionStage<Result> fire(
-      PartitionTimers in, EntityRef<C, E, S> ref, EntityAnswer<S> read, Instant due) {
+      PartitionTimers in, EntityRef<C, E, S> ref, EntityAnswer<S> read, Instant due, Instant now) {
     return ref.runIf(
-            present -> present.version().equals(read.version()) && mayDelete(in, due),
+            present -> isUnchanged(read, present, now) && mayDelete(in, due),
             stage.command(),
             RunOptions.LOCAL)
         .thenCompose(
             done -> result(done.written().isEmpty() ? Outcome.REJECTED : Outcome.FIRED, due));
+  }
+
+  /** A time that the state names does not depend on the last event, so writes cannot outrun it. */
+  private boolean isUnchanged(EntityAnswer<S> read, EntityAnswer<S> present, Instant now) {
+    return present.version().equals(read.version())
+        || (present.parked() == 0
+            && stage.grace() != null
+            && due(present, now.toEpochMilli()).equals(due(read, 0)));
   }
 
   private static CompletionStage<Result> result(Outcome outcome, Instant due) {
@@ -161,10 +187,17 @@ record StageFiring<C, E, S>(
         .entities()
         .get(type, id)
         .get(ReadLevel.local(), null)
-        .thenApply(
-            read ->
-                due(read, read.time().millis())
-                    .filter(due -> !due.isAfter(now))
-                    .map(due -> new Result(attempted.outcome(), "", due, attempted.cause())));
+        .thenApply(read -> stillDue(read, attempted, now));
+  }
+
+  private Optional<Result> stillDue(EntityAnswer<S> read, Result attempted, Instant now) {
+    try {
+      
+      return due(read, read.time().millis())
+          .filter(due -> !due.isAfter(now))
+          .map(due -> new Result(attempted.outcome(), "", due, attempted.cause()));
+    } catch (CommandRefusedException unreadable) {
+      return Optional.of(Result.failed(unreadable, "", Firing.UNKNOWN_TIME));
+    }
   }
 }

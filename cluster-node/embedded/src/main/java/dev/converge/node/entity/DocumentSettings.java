@@ -1,5 +1,7 @@
 package dev.converge.node.entity;
 
+import org.jspecify.annotations.Nullable;
+import dev.converge.node.config.LifetimeSettings;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.PeerRequests;
@@ -70,13 +72,13 @@ public final class DocumentSettings {
    * @param canCycle tells the types whose moves can conflict under any resolver
    */
   public synchronized List<HostedType<?, ?, ?>> applyTo(
-      List<HostedType<?, ?, ?>> types, Predicate<String> canCycle) {
+      List<HostedType<?, ?, ?>> types, Predicate<String> canCycle, Map<String, LifetimeSettings> lifetimes) {
     change(known.with(configured));
-    return types.stream().<HostedType<?, ?, ?>>map(type -> applyTo(type, canCycle)).toList();
+    return types.stream().<HostedType<?, ?, ?>>map(type -> applyTo(type, canCycle, lifetimes.get(type.type().name()))).toList();
   }
 
-  private HostedType<?, ?, ?> applyTo(HostedType<?, ?, ?> type, Predicate<String> canCycle) {
-    String name = type.type().name();
+  private HostedType<?, ?, ?> applyTo(HostedType<?, ?, ?> type, Predicate<String> canCycle, @Nullable LifetimeSettings lifetime) {
+ String name = type.type().name();
     DocumentPolicy policy = configured.get(name);
     return policy == null
         ? type
@@ -84,7 +86,12 @@ public final class DocumentSettings {
             name,
             policy,
             () -> DocumentPolicy.of(Objects.requireNonNull(known.first().get(name))),
-            known.manual().contains(name) || canCycle.test(name));
+            known.manual().contains(name) || canCycle.test(name),
+            lifetime == null
+                ? DocumentExpiry.NONE
+                : new DocumentExpiry(
+                    lifetime.expireAfter().isPresent() || lifetime.expireAt().isPresent(),
+                    lifetime.expireAt().orElse(null)));
   }
 
   /**

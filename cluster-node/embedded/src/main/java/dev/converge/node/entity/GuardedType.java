@@ -42,6 +42,13 @@ public final class GuardedType<C, E, S> implements HostedType<C, E, S> {
         : KeyedJson.of(type, state, isCodec);
   }
 
+  /** Works like {@link DocumentType#hasExpired} for any type, also behind its guard. */
+  public static <S> boolean hasExpired(HostedType<?, ?, S> type, S state) {
+    return type instanceof GuardedType<?, ?, S> guarded
+        ? hasExpired(guarded.served, state)
+        : type instanceof DocumentType documents && documents.hasExpired((Document.State) state);
+  }
+
   @Override
   public EntityType<C, E, S> type() {
     return type;

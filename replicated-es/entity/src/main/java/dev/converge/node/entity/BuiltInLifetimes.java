@@ -1,12 +1,14 @@
 package dev.converge.node.entity;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.engine.fold.Folded;
+import dev.converge.engine.fold.HistoryPage;
+import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.EntityLifetime;
 import dev.converge.pekko.EntityLifetime.Stage;
-import java.time.DateTimeException;
+
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -32,13 +34,11 @@ final class BuiltInLifetimes {
               if (state.status() != Document.Status.LIVE) {
                 return Optional.empty();
               }
-              Instant named = timeIn(field.isPresent() ? state.fields().get(field.get()) : null);
-              if (named == null) {
-                return idle.map(last::plus);
-              }
-              return Optional.of(named.isAfter(last) ? named : last.plus(OVERDUE));
+              Instant named = field.isPresent() ? timeIn(state, field.get()) : null;
+              return named == null ? idle.map(last::plus) : Optional.of(named);
             },
-            new Document.Command.Expire());
+            new Document.Command.Expire(),
+            field.isPresent() ? (due, recent) -> overdue(field.get(), due, recent) : null);
     return new EntityLifetime<>(
         idle.isPresent() || field.isPresent() ? expiry : null,
         purge.isPresent()
@@ -49,14 +49,54 @@ final class BuiltInLifetimes {
             : null);
   }
 
-  /** Accepts no numbers: seconds that were taken for milliseconds would delete the document. */
-  private static @Nullable Instant timeIn(Document.@Nullable Field field) {
-    JsonNode value = field == null ? null : field.value();
+  /** Throws for a value that cannot be read, so that the idle time does not delete its document. */
+  private static @Nullable Instant timeIn(Document.State state, String name) {
+    Document.Field field = state.fields().get(name);
+    return DocumentExpiry.timeIn(name, field == null ? null : field.value());
+  }
+
+  /** Counts the minute from the write or restoration that first left a time that had passed. */
+  private static Instant overdue(String field, Instant due, HistoryPage<?> recent) {
+    Instant since = null;
+    int setters = 0;
+    boolean isFirst = recent.from() == 0;
+    for (int i = recent.events().size() - 1; i >= 0; i--) {
+      Folded<?> event = recent.events().get(i);
+      DocumentEvent change =
+          event.effect().map(it -> DocumentRules.effect((DocumentEvent) it)).orElse(null);
+      PathEdit edit = change == null ? null : editOf(field, change);
+      if (edit == null) {
+        continue;
+      }
+      if (!due.equals(timeSetBy(edit))) {
+        isFirst = true;
+        break;
+      }
+      since = Instant.ofEpochMilli(event.event().time().millis());
+      setters++;
+    }
+    // Writes that repeat the time throughout the page must not move the minute along with it.
+    return since != null && !due.isAfter(since) && (isFirst || setters == 1)
+        ? since.plus(OVERDUE)
+        : due;
+  }
+
+  /** Returns an event's last change to a field; a deletion or a replacement may remove it. */
+  private static @Nullable PathEdit editOf(String field, DocumentEvent change) {
+    boolean isPartial = change instanceof DocumentEvent.Patched || change instanceof DocumentEvent.Edited;
+    PathEdit last = isPartial ? null : PathEdit.assign(List.of(field), null);
+    if (change instanceof DocumentEvent.Update update) {
+      for (PathEdit edit : update.edits()) {
+        last = edit.field().equals(field) ? edit : last;
+      }
+    }
+    return last;
+  }
+
+  private static @Nullable Instant timeSetBy(PathEdit edit) {
     try {
-      return value != null && value.isTextual()
-          ? OffsetDateTime.parse(value.textValue()).toInstant()
-          : null;
-    } catch (DateTimeException e) {
+      return edit.assignsField() ? DocumentExpiry.timeIn(edit.field(), edit.value()) : null;
+    } catch (CommandRefusedException e) {
       return null;
     }
   }

@@ -74,6 +74,7 @@ public final class Document
 
   private final DocumentPolicy policy;
   private final DocumentPolicy first;
+  private final DocumentExpiry expiry;
 
   /** A client's command. */
   public sealed interface Command {
@@ -208,12 +209,13 @@ public final class Document
 
   /** Creates a document under these rules. */
   public Document(DocumentPolicy policy) {
-    this(policy, policy);
+    this(policy, policy, DocumentExpiry.NONE);
   }
 
   /** Creates a document whose events without settings of their own are judged by {@code first}. */
-  Document(DocumentPolicy policy, DocumentPolicy first) {
-    this.policy = policy;
+  Document(DocumentPolicy policy, DocumentPolicy first, DocumentExpiry expiry) {
+ this.expiry = expiry;
+ this.policy = policy;
     this.first = first;
   }
 
@@ -300,7 +302,14 @@ public final class Document
     // An author who has not loaded the document means the fields that are here.
     boolean isBlind = state.status() == Status.LIVE && (isUnseen || !author.hasLoaded());
     if (command instanceof Command.Replace replace) {
+      expiry.check(replace.fields());
       return replace(state, seen, replace.fields(), isBlind);
+    }
+    // A change by an author who has seen the expiry would start a document with only its fields.
+    if (expiry.hasRemoved(state) && expiry.hasRemoved(seen) && !state.isPurged()) {
+      return Effect.refuse(
+          "expired",
+          "the document has expired or was deleted; restore it before you change fields, or replace it");
     }
     State base = isBlind ? state : seen;
     boolean creates = seen.status() != Status.LIVE;
@@ -314,6 +323,7 @@ public final class Document
     } else {
       patch(changed, ((Command.Patch) command).fields());
     }
+    expiry.check(changed);
     requireRoom(changing.visible(), names, changed);
     if (isWhole) {
       SortedTree<JsonNode> whole = SortedTree.of(base.visible(), Field::value);
@@ -516,6 +526,8 @@ public final class Document
       Effect<DocumentEvent> effect = onCommand(state, instead.command());
       if (effect instanceof Effect.Persist<DocumentEvent> persist) {
         outcome = persist.events().get(0);
+      } else if (effect instanceof Effect.Refuse) {
+        return effect;
       }
     }
     return Effect.persist(

@@ -32,11 +32,12 @@ public final class DocumentType
 
   private final EntityType<Document.Command, DocumentEvent, Document.State> type;
   private final SealedFields sealed;
+  private final DocumentExpiry expiry;
   private final boolean isWrittenWhole;
 
   /** Creates the type of that name under these rules. */
   public DocumentType(String name, DocumentPolicy policy) {
-    this(name, policy, () -> policy, policy.resolver() == Resolver.MANUAL);
+    this(name, policy, () -> policy, policy.resolver() == Resolver.MANUAL, DocumentExpiry.NONE);
   }
 
   /**
@@ -46,14 +47,20 @@ public final class DocumentType
    * @param escalates whether any of its events may have the resolver {@code manual}
    */
   DocumentType(
-      String name, DocumentPolicy policy, Supplier<DocumentPolicy> first, boolean escalates) {
+      String name, DocumentPolicy policy, Supplier<DocumentPolicy> first, boolean escalates, DocumentExpiry expiry) {
+ this.expiry = expiry;
     EntityType<Document.Command, DocumentEvent, Document.State> plain =
-        new EntityType<>(name, new Events(), id -> new Document(policy, first.get()));
+        new EntityType<>(name, new Events(), id -> new Document(policy, first.get(), expiry));
     EntityType<Document.Command, DocumentEvent, Document.State> stored =
         (policy.isLinearizable() ? plain.linearizable() : plain).withStates(new States(name));
     this.sealed = policy.sealed();
     this.isWrittenWhole = policy.resolver() == Resolver.LAST_WRITER_WINS;
     this.type = escalates ? stored.withEscalation() : stored;
+  }
+
+  /** Returns whether a document has expired, or was deleted in a type that expires. */
+  boolean hasExpired(Document.State state) {
+ return expiry.hasRemoved(state);
   }
 
   /**

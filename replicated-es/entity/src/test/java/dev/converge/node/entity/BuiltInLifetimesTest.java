@@ -1,5 +1,9 @@
 package dev.converge.node.entity;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import dev.converge.pekko.CommandRefusedException;
+import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -169,12 +173,52 @@ class BuiltInLifetimesTest {
   }
 
   @Test
-  void aFieldGivesTheTimeOfExpiryOnlyAsAnIsoString() {
+  void everyUnambiguousSpellingGivesTheTimeOfExpiry() {
     Instant last = Instant.parse("2030-01-01T00:00:00Z");
-    assertThat(due(text("2030-06-01T02:00:00+02:00"), last)).isEqualTo("2030-06-01T00:00:00Z");
-    assertThat(due(text("2020-01-01T00:00:00Z"), last)).isEqualTo("2030-01-01T00:01:00Z");
-    for (JsonNode other : List.of(LongNode.valueOf(1_900_000_000L), text("2030-06-01"), text(""))) {
-      assertThat(due(other, last)).as("%s", other).isEqualTo("2030-01-31T00:00:00Z");
+    for (String spelling :
+        List.of(
+            "2030-06-01T02:00:00+02:00",
+            "2030-06-01T02:00:00+0200",
+            "2030-06-01 02:00:00+02",
+            "2030-05-31 22:00:00 -0200",
+            "2030-06-01 00:00:00Z",
+            "2030-06-01t00:00z",
+            "2030-06-01 00:00:00.000 UTC",
+            "2030-06-01 00:00:00 +0000 UTC",
+            "2030-06-01T00:00:00,0000000000Z",
+            "2030-06-01T02:00+02:00[Europe/Berlin]",
+            "20300601T000000Z",
+            "Sat, 1 Jun 2030 00:00:00 GMT")) {
+      assertThat(due(text(spelling), last)).as(spelling).isEqualTo("2030-06-01T00:00:00Z");
+    }
+    assertThat(due(LongNode.valueOf(1_906_502_400_000L), last)).isEqualTo("2030-06-01T00:00:00Z");
+    assertThat(due(NullNode.instance, last)).isEqualTo("2030-01-31T00:00:00Z");
+  }
+
+  @Test
+  void anyOtherValueIsRefusedAndOnceStoredIsNeverDue() {
+    Document document = new Document(POLICY, POLICY, new DocumentExpiry(true, "until"));
+    for (JsonNode other :
+        List.of(
+            LongNode.valueOf(1_900_000_000L),
+            LongNode.valueOf(1_906_502_400_000_000L),
+            BooleanNode.TRUE,
+            text("2030-06-01"),
+            text("2030-06-01T00:00:00"),
+            text("2030-06-01 00:00:00 CST"),
+            text("2030-02-30T00:00:00Z"),
+            text(""))) {
+      assertThatThrownBy(() -> due(other, Instant.EPOCH)).as("%s", other).hasMessageContaining("'until'");
+      for (Command write :
+          List.of(
+              patch("until", other),
+              new Command.Replace(Map.of("until", other)),
+              new Command.Edit(List.of(PathEdit.assign(List.of("until"), other))),
+              new Command.Edit(List.of(PathEdit.assign(List.of("until", "inner"), other))))) {
+        assertThatThrownBy(() -> document.onCommand(document.emptyState(), write))
+            .isInstanceOfSatisfying(
+                CommandRefusedException.class, e -> assertThat(e.code()).isEqualTo("invalid-time"));
+      }
     }
   }
 

@@ -88,9 +88,9 @@ class NamedSettingsTest {
       Supplier<DocumentPolicy> any = () -> POLICIES.get(random.nextInt(POLICIES.size()));
       DocumentPolicy first = any.get();
       List<ReplicatedEvent<DocumentEvent>> events = history(random, any);
-      assertThat(outcome(new Document(any.get(), first), events))
+      assertThat(outcome(new Document(any.get(), first, DocumentExpiry.NONE), events))
           .as("seed %s", seed)
-          .isEqualTo(outcome(new Document(any.get(), first), events));
+          .isEqualTo(outcome(new Document(any.get(), first, DocumentExpiry.NONE), events));
     }
   }
 

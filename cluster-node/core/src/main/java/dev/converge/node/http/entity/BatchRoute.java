@@ -121,7 +121,7 @@ final class BatchRoute {
       Predicate<EntityAnswer<S>> holds =
           now ->
               conditions.holdFor(
-                  json.answer(type, now), !now.version().isEmpty() || now.parked() > 0);
+                  json.answer(type, now), EntityWrites.exists(type, now));
       return conditions.isEmpty() ? ref.run(command, options) : ref.runIf(holds, command, options);
     }
 

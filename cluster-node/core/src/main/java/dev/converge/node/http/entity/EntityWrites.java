@@ -1,5 +1,6 @@
 package dev.converge.node.http.entity;
 
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
@@ -142,7 +143,7 @@ final class EntityWrites {
     Predicate<EntityAnswer<S>> holds =
         now -> {
           ObjectNode entity = json.answer(type, now);
-          boolean exists = !now.version().isEmpty() || now.parked() > 0;
+          boolean exists = exists(type, now);
           return type.type().isLinearizable()
               ? conditions.holdForState(entity, exists)
               : conditions.holdFor(entity, exists);
@@ -159,6 +160,11 @@ final class EntityWrites {
                     given -> ref.runIf(holds, command, given),
                     type.type().isLinearizable() ? with : with.withLevel(level)))
         .thenApply(it -> it.getHeader("ETag").isPresent() ? it : Preconditions.tagged(it));
+  }
+
+  /** Returns whether an entity exists for a precondition. */
+  static <S> boolean exists(HostedType<?, ?, S> type, EntityAnswer<S> entity) {
+    return entity.parked() > 0 || (!entity.version().isEmpty() && !GuardedType.hasExpired(type, entity.state()));
   }
 
   /** Refuses a condition that other nodes could break, unless its caller accepts that. */

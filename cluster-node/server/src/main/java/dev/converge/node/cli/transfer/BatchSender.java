@@ -1,5 +1,6 @@
 package dev.converge.node.cli.transfer;
 
+import dev.converge.node.entity.DocumentExpiry;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -130,6 +131,9 @@ final class BatchSender {
         // The position in the request means nothing to the user.
         String reason =
             reply.path("detail").asText().replaceAll("'body' of command \\d+", "the row");
+        if (reply.path("code").asText().equals(DocumentExpiry.INVALID_TIME)) {
+          reason += ". To convert a column of local times, use --date with --time-zone";
+        }
         // A failure of the node says nothing about an earlier attempt.
         boolean mayBeStored =
             reply.path("stands").asBoolean() || (isRetry && reply.path("status").asInt() >= 500);
