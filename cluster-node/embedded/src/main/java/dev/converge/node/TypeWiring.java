@@ -1,9 +1,9 @@
 package dev.converge.node;
 
-import dev.converge.node.config.LifetimeSettings;
 import dev.converge.node.config.AccessSettings;
 import dev.converge.node.config.IndexSettings;
 import dev.converge.node.config.InvalidConfigException;
+import dev.converge.node.config.LifetimeSettings;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.CrdtTypes;
 import dev.converge.node.entity.HostedType;
@@ -68,7 +68,8 @@ public record TypeWiring(
                 .applyTo(
                     ReadyMadeTypes.yielding(
                         ReadyMadeTypes.with(config.documents(), plugins), custom),
-                    nestedTypes(setup), LifetimeSettings.from(setup.raw(), config)));
+                    nestedTypes(setup),
+                    LifetimeSettings.from(setup.raw(), config)));
     served.addAll(setup.servedTypes());
     Stream.concat(setup.ownTypes().stream(), served.stream().map(HostedType::type))
         .forEach(

@@ -46,10 +46,14 @@ public record EntityLifetime<C, S>(@Nullable Stage<C, S> expiry, @Nullable Stage
    *
    * @param when describes {@code due}, and changes whenever its settings do
    * @param due returns when the command is due, from a state and the time of its last event
-   * @param grace may postpone a stage that was due already at the last event, given its due time and
-   *     the end of the history; null for never
+   * @param grace may postpone a stage that was due already at the last event, given its due time
+   *     and the end of the history; null for never
    */
-  public record Stage<C, S>(String when, BiFunction<S, Instant, Optional<Instant>> due, C command, @Nullable BiFunction<Instant, HistoryPage<?>, Instant> grace) {
+  public record Stage<C, S>(
+      String when,
+      BiFunction<S, Instant, Optional<Instant>> due,
+      C command,
+      @Nullable BiFunction<Instant, HistoryPage<?>, Instant> grace) {
     /**
      * Returns a stage that is due a fixed time after the last event, in the states that it applies
      * to.
@@ -66,7 +70,9 @@ public record EntityLifetime<C, S>(@Nullable Stage<C, S> expiry, @Nullable Stage
       }
       return new Stage<>(
           "after " + idle,
-          (state, last) -> applies.test(state) ? Optional.of(last.plus(idle)) : Optional.empty(), command, null);
+          (state, last) -> applies.test(state) ? Optional.of(last.plus(idle)) : Optional.empty(),
+          command,
+          null);
     }
 
     /** Returns a copy that is due no sooner than this long after the last event. */
@@ -74,7 +80,9 @@ public record EntityLifetime<C, S>(@Nullable Stage<C, S> expiry, @Nullable Stage
       return new Stage<>(
           when + ", at least " + idle,
           (state, last) ->
-              due.apply(state, last).map(at -> at.isAfter(last.plus(idle)) ? at : last.plus(idle)), command, grace);
+              due.apply(state, last).map(at -> at.isAfter(last.plus(idle)) ? at : last.plus(idle)),
+          command,
+          grace);
     }
   }
 }

@@ -120,8 +120,11 @@ final class IdleTimers {
             : "has been due since %s: its command %s; clear or move the due time"
                 .formatted(
                     result.due(),
-                    cause == null ? "has left it set" : "was rejected (" + cause.getMessage() + ")");
-    String detail = "%s of %s/%s %s".formatted(result.shown(timer.timer()), timer.type(), timer.id(), problem);
+                    cause == null
+                        ? "has left it set"
+                        : "was rejected (" + cause.getMessage() + ")");
+    String detail =
+        "%s of %s/%s %s".formatted(result.shown(timer.timer()), timer.type(), timer.id(), problem);
     return new StuckWork.Alarm(AlarmKind.TIMER, new EntityKey(timer.type(), timer.id()), detail);
   }
 }

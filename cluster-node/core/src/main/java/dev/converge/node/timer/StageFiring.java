@@ -1,12 +1,12 @@
 package dev.converge.node.timer;
 
-import dev.converge.pekko.CommandRefusedException;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.index.IndexDefinition;
 import dev.converge.node.timer.Firing.Attempt;
 import dev.converge.node.timer.Firing.Result;
+import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityLifetime;
 import dev.converge.pekko.EntityLifetime.Stage;
@@ -27,9 +27,9 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The expiry or the purge of one type. Unlike a timer's command, it has no request id, which would
- * outlast the entity. It runs only if no event has moved the due time since that was checked,
- * and the clocks of a majority prove that this time has passed. That time counts from the entity's
- * last write as {@link WriteTimes} dates it.
+ * outlast the entity. It runs only if no event has moved the due time since that was checked, and
+ * the clocks of a majority prove that this time has passed. That time counts from the entity's last
+ * write as {@link WriteTimes} dates it.
  *
  * @param awaitsFloor whether it waits until no write can be concurrent with the entity's events
  */
@@ -65,8 +65,7 @@ record StageFiring<C, E, S>(
     // The index of 0.7.0 lacks the times that it could not read.
     String id = "timers/" + name + " " + stage.when() + (stage.grace() == null ? "" : ", 2");
     IndexDefinition index =
-        IndexDefinition.byTime(
-            type, id, (state, last) -> key(stage, state, last));
+        IndexDefinition.byTime(type, id, (state, last) -> key(stage, state, last));
     return new StageFiring<>(type, name, stage, awaitsFloor, index);
   }
 
@@ -142,7 +141,8 @@ record StageFiring<C, E, S>(
     // The decision on a conflict is an event, so it brings the entity back into the index.
     return ref.conflicts()
         .thenCompose(
-            open -> open.isEmpty() ? fire(in, ref, read, due, now) : result(Outcome.CANCELLED, due));
+            open ->
+                open.isEmpty() ? fire(in, ref, read, due, now) : result(Outcome.CANCELLED, due));
   }
 
   private boolean mayDelete(PartitionTimers in, Instant due) {
@@ -192,7 +192,7 @@ record StageFiring<C, E, S>(
 
   private Optional<Result> stillDue(EntityAnswer<S> read, Result attempted, Instant now) {
     try {
-      
+
       return due(read, read.time().millis())
           .filter(due -> !due.isAfter(now))
           .map(due -> new Result(attempted.outcome(), "", due, attempted.cause()));

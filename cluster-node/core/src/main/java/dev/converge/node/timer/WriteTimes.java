@@ -22,6 +22,9 @@ final class WriteTimes {
   /** The age up to which a row is current, and so the most by which this bound can be early. */
   static final long CURRENT_MILLIS = 1_000;
 
+  /** Exceeds the time for which the clock of a silent peer is extrapolated. */
+  private static final long PROVISIONAL_MILLIS = 10_000;
+
   private static final int FORMAT = 1;
   private static final int MAX_SPANS = 128;
   private static final long NONE = Long.MAX_VALUE;
@@ -53,10 +56,21 @@ final class WriteTimes {
   /** The earliest timestamp of the late rows that are not dated yet; {@link #NONE} without any. */
   private long oldest = NONE;
 
+  /** The rows that were dated one to two periods of {@link #PROVISIONAL_MILLIS} ago, and since. */
+  private VersionVector certain;
+
+  private VersionVector provisional;
+  private long periodStart;
+
+  /** The time of the majority minus the monotonic time; {@link #NONE} if that is not watched. */
+  private long offset = NONE;
+
   /** Accepts the timestamps of the rows that a journal has. */
   WriteTimes(VersionVector held) {
     this.dated = held;
     this.stored = held;
+    this.certain = held;
+    this.provisional = held;
   }
 
   /**
@@ -67,7 +81,7 @@ final class WriteTimes {
   void stored(ReplicaId origin, long lsn, long millis, ClockVote vote) {
     if (lsn > stored.get(origin) + 1) {
       oldest = 0;
-    } else if (millis < vote.latest() - CURRENT_MILLIS) {
+    } else if (millis < Math.max(vote.latest(), vote.own()) - CURRENT_MILLIS) {
       oldest = Math.min(oldest, millis);
     }
     stored = lsn > stored.get(origin) ? stored.with(origin, lsn) : stored;
@@ -80,6 +94,26 @@ final class WriteTimes {
       stored = stored.merge(rows);
       oldest = 0;
     }
+  }
+
+  /**
+   * Takes the newest rows as late if the time of the majority leaps. The monotonic clock of a
+   * suspended machine stands still, so on waking it takes old readings of its peers for current.
+   */
+  void watchForLeap(ClockVote vote, long monotonicMillis) {
+    if (vote.latest() == Long.MAX_VALUE) {
+      return;
+    }
+    long next = vote.latest() - monotonicMillis;
+    if (offset != NONE && next - offset > CURRENT_MILLIS) {
+      dated = certain();
+      oldest = Math.min(oldest, offset + monotonicMillis - PROVISIONAL_MILLIS);
+    } else if (offset == NONE || monotonicMillis - periodStart >= PROVISIONAL_MILLIS) {
+      certain = provisional;
+      provisional = dated;
+      periodStart = monotonicMillis;
+    }
+    offset = next;
   }
 
   /** Dates the late rows, if the vote confirms this node's clock. */
@@ -136,16 +170,16 @@ final class WriteTimes {
     return OptionalLong.of(latest);
   }
 
-  /** Returns the rows that are dated, which changes whenever the encoded form does. */
-  VersionVector dated() {
-    return dated;
+  /** Returns the rows whose dates no leap can withdraw. Only those are encoded as dated. */
+  VersionVector certain() {
+    return offset == NONE ? dated : dated.meet(certain);
   }
 
   byte[] encode() {
     return VersionedWriter.write(
         FORMAT,
         out ->
-            out.vector(dated)
+            out.vector(certain())
                 .list(
                     spans,
                     (o, it) ->

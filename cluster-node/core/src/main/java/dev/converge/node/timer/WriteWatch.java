@@ -5,6 +5,7 @@ import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.replication.ClockVote;
+import dev.converge.pekko.replication.MachineClock;
 import dev.converge.pekko.types.WireException;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
@@ -32,6 +33,8 @@ final class WriteWatch {
   /** The pause between two saves. After a crash, the rows since the last one are late. */
   private static final long SAVE_MILLIS = 5_000;
 
+  private static final long ASK_MILLIS = 1_000;
+
   private final Partition partition;
   private final JournalDatabase database;
   private volatile boolean isClosed;
@@ -44,6 +47,7 @@ final class WriteWatch {
   private VersionVector heldAtTick = VersionVector.empty();
   private VersionVector saved = VersionVector.empty();
   private long saveAt = Long.MIN_VALUE;
+  private long askAt = Long.MIN_VALUE;
 
   private WriteWatch(Partition partition) {
     this.partition = partition;
@@ -101,11 +105,16 @@ final class WriteWatch {
     times.holds(heldAtTick);
     heldAtTick = database.held();
     ClockVote vote = partition.entities().clock().vote();
+    // An application moves any other clock on purpose, which says nothing about earlier writes.
+    if (partition.entities().clock().wallMillis() instanceof MachineClock) {
+      times.watchForLeap(vote, nowMillis);
+    }
     times.settle(vote);
     if (isKnown && nowMillis >= saveAt) {
       saveAt = nowMillis + SAVE_MILLIS;
       save();
-    } else if (!isKnown && !isAsking && vote.isConfirmed()) {
+    } else if (!isKnown && !isAsking && nowMillis >= askAt && vote.isConfirmed()) {
+      askAt = nowMillis + ASK_MILLIS;
       inherit(peers);
     }
   }
@@ -138,8 +147,8 @@ final class WriteWatch {
   }
 
   private void save() {
-    if (!times.dated().equals(saved)) {
-      saved = times.dated();
+    if (!times.certain().equals(saved)) {
+      saved = times.certain();
       database
           .putState(STATE, times.encode())
           .exceptionally(

@@ -23,10 +23,10 @@ import java.util.TreeMap;
 
 /**
  * Two to five nodes in simulated time, of which a minority, or one of two, has a wrong clock. They
- * crash, lose their disks, are partitioned, and have quiet periods. The decisions are those of the
- * real {@link ClockVote}, {@link WriteTimes} and {@link LeaseType}; logs, heartbeats and clients
- * are models. A deletion does not wait for unreachable members here, so the clocks alone must
- * prevent it.
+ * crash, lose their disks, are suspended or partitioned, and have quiet periods. The decisions are
+ * those of the real {@link ClockVote}, {@link WriteTimes} and {@link LeaseType}; logs, heartbeats
+ * and clients are models. A deletion does not wait for unreachable members here, so the clocks
+ * alone must prevent it.
  */
 final class WrongClockSimulation {
   /** The rules in force. Each but the first lacks one of the protections. */
@@ -36,6 +36,7 @@ final class WrongClockSimulation {
     DELETE_BY_OWN_CLOCK_IF_CONFIRMED,
     TRUST_TIMESTAMPS,
     FORGET_LATE_WRITES_IN_A_CRASH,
+    IGNORE_LEAPS,
     LEASE_BY_OWN_CLOCK,
     LEASE_BY_OWN_CLOCK_IF_CONFIRMED
   }
@@ -68,6 +69,11 @@ final class WrongClockSimulation {
     int side;
     boolean isUp = true;
     long eventTime;
+
+    /** The time that its monotonic clock has missed, and when its machine last woke. */
+    long slept;
+
+    long wokeAt;
     VersionVector held = VersionVector.empty();
     WriteTimes times = new WriteTimes(held);
     byte[] saved = times.encode();
@@ -162,7 +168,7 @@ final class WrongClockSimulation {
 
   private void disturb() {
     Node node = nodes.get(random.nextInt(nodes.size()));
-    switch (random.nextInt(8)) {
+    switch (random.nextInt(9)) {
       case 0, 1, 2 -> {
         int wrong = firstWrong + random.nextInt(Math.max(1, (nodes.size() - 1) / 2));
         nodes.get(wrong % nodes.size()).error = (random.nextInt(3) - 1) * pick(SPANS);
@@ -170,6 +176,7 @@ final class WrongClockSimulation {
       case 3 -> nodes.forEach(it -> it.side = random.nextInt(2));
       case 4 -> crash(node);
       case 5 -> now += pick(SPANS);
+      case 6 -> suspend(nodes.get(firstWrong % nodes.size()), pick(SPANS));
       default ->
           nodes.forEach(
               it -> {
@@ -177,6 +184,15 @@ final class WrongClockSimulation {
                 it.isUp = true;
               });
     }
+  }
+
+  /** Stops both clocks of a machine during a quiet period. */
+  private void suspend(Node node, long millis) {
+    now += millis;
+    node.error -= millis;
+    node.slept += millis;
+    node.wokeAt = now;
+    node.heard.replaceAll((name, it) -> new Heard(it.offset() - millis, it.at() + millis));
   }
 
   /** A node that also loses its disk gets a copy, and the times of another member. */
@@ -233,6 +249,9 @@ final class WrongClockSimulation {
       live.add(row);
       node.store(row, vote);
     }
+    if (rules != Rules.IGNORE_LEAPS) {
+      node.times.watchForLeap(vote, now - node.slept);
+    }
     node.times.settle(vote);
     if (random.nextInt(20) == 0) {
       node.saved = node.times.encode();
@@ -271,7 +290,9 @@ final class WrongClockSimulation {
   private void useLease(Client client) {
     Node node = nodes.get(random.nextInt(nodes.size()));
     boolean isHolder = client.believesUntil > now;
-    if (2 * nodes.stream().filter(node::reaches).count() <= nodes.size()
+    // Only the fencing token protects against a process that was paused.
+    if (now - node.wokeAt <= LOST_AFTER
+        || 2 * nodes.stream().filter(node::reaches).count() <= nodes.size()
         || (isHolder && random.nextInt((int) (leaseMillis / STEP / 2)) > 0)) {
       return;
     }

@@ -3,10 +3,12 @@ package dev.converge.node.timer;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.node.timer.WrongClockSimulation.Rules;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("integration")
 class WrongClockSimulationTest {
   private static final long FIRST = Long.getLong("converge.seed", 1);
   private static final long SEEDS = Long.getLong("converge.seeds", 500);

@@ -1,6 +1,5 @@
 package dev.converge.node.entity;
 
-import org.jspecify.annotations.Nullable;
 import dev.converge.node.config.LifetimeSettings;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.pekko.journal.ReplicaLog;
@@ -21,6 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,13 +72,19 @@ public final class DocumentSettings {
    * @param canCycle tells the types whose moves can conflict under any resolver
    */
   public synchronized List<HostedType<?, ?, ?>> applyTo(
-      List<HostedType<?, ?, ?>> types, Predicate<String> canCycle, Map<String, LifetimeSettings> lifetimes) {
+      List<HostedType<?, ?, ?>> types,
+      Predicate<String> canCycle,
+      Map<String, LifetimeSettings> lifetimes) {
     change(known.with(configured));
-    return types.stream().<HostedType<?, ?, ?>>map(type -> applyTo(type, canCycle, lifetimes.get(type.type().name()))).toList();
+    return types.stream()
+        .<HostedType<?, ?, ?>>map(
+            type -> applyTo(type, canCycle, lifetimes.get(type.type().name())))
+        .toList();
   }
 
-  private HostedType<?, ?, ?> applyTo(HostedType<?, ?, ?> type, Predicate<String> canCycle, @Nullable LifetimeSettings lifetime) {
- String name = type.type().name();
+  private HostedType<?, ?, ?> applyTo(
+      HostedType<?, ?, ?> type, Predicate<String> canCycle, @Nullable LifetimeSettings lifetime) {
+    String name = type.type().name();
     DocumentPolicy policy = configured.get(name);
     return policy == null
         ? type

@@ -5,7 +5,6 @@ import dev.converge.engine.fold.HistoryPage;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.EntityLifetime;
 import dev.converge.pekko.EntityLifetime.Stage;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -83,7 +82,8 @@ final class BuiltInLifetimes {
 
   /** Returns an event's last change to a field; a deletion or a replacement may remove it. */
   private static @Nullable PathEdit editOf(String field, DocumentEvent change) {
-    boolean isPartial = change instanceof DocumentEvent.Patched || change instanceof DocumentEvent.Edited;
+    boolean isPartial =
+        change instanceof DocumentEvent.Patched || change instanceof DocumentEvent.Edited;
     PathEdit last = isPartial ? null : PathEdit.assign(List.of(field), null);
     if (change instanceof DocumentEvent.Update update) {
       for (PathEdit edit : update.edits()) {

@@ -214,8 +214,8 @@ public final class Document
 
   /** Creates a document whose events without settings of their own are judged by {@code first}. */
   Document(DocumentPolicy policy, DocumentPolicy first, DocumentExpiry expiry) {
- this.expiry = expiry;
- this.policy = policy;
+    this.expiry = expiry;
+    this.policy = policy;
     this.first = first;
   }
 

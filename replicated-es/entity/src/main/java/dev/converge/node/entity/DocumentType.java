@@ -47,8 +47,12 @@ public final class DocumentType
    * @param escalates whether any of its events may have the resolver {@code manual}
    */
   DocumentType(
-      String name, DocumentPolicy policy, Supplier<DocumentPolicy> first, boolean escalates, DocumentExpiry expiry) {
- this.expiry = expiry;
+      String name,
+      DocumentPolicy policy,
+      Supplier<DocumentPolicy> first,
+      boolean escalates,
+      DocumentExpiry expiry) {
+    this.expiry = expiry;
     EntityType<Document.Command, DocumentEvent, Document.State> plain =
         new EntityType<>(name, new Events(), id -> new Document(policy, first.get(), expiry));
     EntityType<Document.Command, DocumentEvent, Document.State> stored =
@@ -60,7 +64,7 @@ public final class DocumentType
 
   /** Returns whether a document has expired, or was deleted in a type that expires. */
   boolean hasExpired(Document.State state) {
- return expiry.hasRemoved(state);
+    return expiry.hasRemoved(state);
   }
 
   /**

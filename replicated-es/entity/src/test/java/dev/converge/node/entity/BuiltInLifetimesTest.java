@@ -1,19 +1,19 @@
 package dev.converge.node.entity;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import dev.converge.pekko.CommandRefusedException;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.NullNode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.LongNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.converge.node.entity.Document.Command;
 import dev.converge.node.entity.DocumentPolicy.OnCreateCreate;
 import dev.converge.node.entity.DocumentPolicy.OnDeleteUpdate;
 import dev.converge.node.entity.DocumentPolicy.Resolver;
+import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EventCodec;
 import java.math.BigInteger;
@@ -208,7 +208,9 @@ class BuiltInLifetimesTest {
             text("2030-06-01 00:00:00 CST"),
             text("2030-02-30T00:00:00Z"),
             text(""))) {
-      assertThatThrownBy(() -> due(other, Instant.EPOCH)).as("%s", other).hasMessageContaining("'until'");
+      assertThatThrownBy(() -> due(other, Instant.EPOCH))
+          .as("%s", other)
+          .hasMessageContaining("'until'");
       for (Command write :
           List.of(
               patch("until", other),

@@ -119,9 +119,7 @@ final class BatchRoute {
 
     private CompletionStage<EntityAnswer<S>> run(EntityRef<C, E, S> ref, RunOptions options) {
       Predicate<EntityAnswer<S>> holds =
-          now ->
-              conditions.holdFor(
-                  json.answer(type, now), EntityWrites.exists(type, now));
+          now -> conditions.holdFor(json.answer(type, now), EntityWrites.exists(type, now));
       return conditions.isEmpty() ? ref.run(command, options) : ref.runIf(holds, command, options);
     }
 

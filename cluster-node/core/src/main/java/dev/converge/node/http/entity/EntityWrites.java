@@ -1,6 +1,5 @@
 package dev.converge.node.http.entity;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
@@ -164,7 +163,8 @@ final class EntityWrites {
 
   /** Returns whether an entity exists for a precondition. */
   static <S> boolean exists(HostedType<?, ?, S> type, EntityAnswer<S> entity) {
-    return entity.parked() > 0 || (!entity.version().isEmpty() && !GuardedType.hasExpired(type, entity.state()));
+    return entity.parked() > 0
+        || (!entity.version().isEmpty() && !GuardedType.hasExpired(type, entity.state()));
   }
 
   /** Refuses a condition that other nodes could break, unless its caller accepts that. */
