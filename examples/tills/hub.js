@@ -1,7 +1,6 @@
 // The shop's hub. Outside this repository, import from @converge/edge, and from its other entry points.
-/** @import { Json } from '../../edge/js/client/types.js' */
 import { createServer } from 'node:http';
-import { createRequire } from 'node:module';
+import { DatabaseSync } from 'node:sqlite';
 import { WebSocket } from 'ws';
 import { escrow, shareOf } from '../../edge/js/client/escrow.js';
 import { EdgeClient } from '../../edge/js/client/index.js';
@@ -9,8 +8,6 @@ import { hub, serveTerminals } from '../../edge/js/site/hub.js';
 import { SqliteStore } from '../../edge/js/sqlite/index.js';
 import { handlerOf, setUpShop, startUplink } from './demo.js';
 
-/** @type {new (file: string) => Json} */
-const Database = createRequire(import.meta.url)('better-sqlite3');
 const [port, nodePort, file = ''] = process.argv.slice(2);
 // DEMO ONLY: give each real till a long random token.
 const TILLS = new Set(['demo-1', 'demo-2']);
@@ -20,7 +17,7 @@ const RESERVE = 3;
 let token = '';
 const uplink = await startUplink(Number(nodePort));
 const client = await EdgeClient.open({
-  ...hub(new SqliteStore(new Database(file))),
+  ...hub(new SqliteStore(new DatabaseSync(file))),
   gateways: [uplink.url],
   documents: ['order'],
   types: { escrow },

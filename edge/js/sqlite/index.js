@@ -33,13 +33,13 @@ export class SqliteStore {
   #isTaken = false;
 
   /**
-   * @param {SyncDatabase | Driver} database a `Database` of `better-sqlite3`, or a driver for another library
+   * @param {SyncDatabase | Driver} database a `DatabaseSync` of `node:sqlite`, or a driver for another library
    * @param {SqliteOptions} options
    */
   constructor(database, { durability = 'strict', ...others } = {}) {
     const methods = 'prepare' in Object(database) ? ['prepare', 'close'] : ['run', 'all', 'close'];
     const isDatabase = methods.every((name) => typeof Object(database)[name] === 'function');
-    demand(isDatabase, 'SqliteStore needs a Database of better-sqlite3, or a driver with run, all and close');
+    demand(isDatabase, 'SqliteStore needs a DatabaseSync of node:sqlite, or a driver with run, all and close');
     demand(durability === 'strict' || durability === 'relaxed', "durability must be 'strict' or 'relaxed'");
     demandNoMore(others);
     this.#connection = new Connection(database);

@@ -9,7 +9,7 @@ export interface Driver {
   close(): unknown;
 }
 
-/** The part of a `Database` of `better-sqlite3` that the store uses. */
+/** The part of a `DatabaseSync` of `node:sqlite` that the store uses. `better-sqlite3` has the same. */
 export interface SyncDatabase {
   prepare(sql: string): { run(...parameters: Parameter[]): unknown; all(...parameters: Parameter[]): unknown[] };
   close(): unknown;

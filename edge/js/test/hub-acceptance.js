@@ -3,6 +3,7 @@
 /** @import { Json } from '../client/types.js' */
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import { DatabaseSync } from 'node:sqlite';
 import { test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { WebSocket } from 'ws';
@@ -13,7 +14,7 @@ import { atNode, eventually, NODE } from './node.js';
 import { startProxy } from './proxy.js';
 import { randomOf } from './random.js';
 import { increment, openTerminal, spawnHub, startHub } from './site.js';
-import { Database, newFile, openSqlite } from './sqlite.js';
+import { newFile, openSqlite } from './sqlite.js';
 
 const KILLS = Number(process.env.KILLS ?? 20);
 const DAY = 86_400_000;
@@ -222,8 +223,11 @@ test(`after 14 days and ${KILLS} kills, every acknowledged write is applied once
   assert.deepEqual((await atNode('profile', foreign)).fields, { secret: 'of the other site', ticks: KILLS });
 
   await hub.kill();
-  const database = new Database(file);
-  const rows = database.prepare('SELECT value FROM converge_states').pluck().all().map(JSON.parse);
+  const database = new DatabaseSync(file);
+  const rows = database
+    .prepare('SELECT value FROM converge_states')
+    .all()
+    .map(({ value }) => JSON.parse(String(value)));
   database.close();
   const held = rows
     .filter((/** @type {Json} */ it) => it.state && it.type !== '~terminal')

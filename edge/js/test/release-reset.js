@@ -3,10 +3,10 @@
 /** @import { EdgeClient } from '../client/index.js' */
 import assert from 'node:assert/strict';
 import { join, resolve } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { pathToFileURL } from 'node:url';
 import { eventually } from './node.js';
 import { drain } from './release-writes.js';
-import { Database } from './sqlite.js';
 
 const [step = '', node = '', folder = '', file = ''] = process.argv.slice(2);
 const [client, sqlite] = await Promise.all(
@@ -15,7 +15,7 @@ const [client, sqlite] = await Promise.all(
 
 /** @type {EdgeClient} */
 const kiosk = await client.EdgeClient.open({
-  store: new sqlite.SqliteStore(new Database(file)),
+  store: new sqlite.SqliteStore(new DatabaseSync(file)),
   device: 'kiosk',
   documents: ['profile'],
   gateways: [node],

@@ -8,12 +8,12 @@ import { on, once } from 'node:events';
 import { mkdirSync, readFileSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { WebSocket } from 'ws';
 import * as Y from 'yjs';
 import { eventually } from './node.js';
 import { assertCounted, assertSold, atNode, drain, sell, snapshot, writeAll } from './release-writes.js';
-import { Database } from './sqlite.js';
 
 const CURRENT = fileURLToPath(new URL('..', import.meta.url));
 const [step = '', node = '', releasedFolder = '', data = ''] = process.argv.slice(2);
@@ -31,7 +31,7 @@ unlinkSync(join(releasedFolder, 'node_modules'));
 
 /** Opens a paused client. @param {Json} api @param {string} device @param {(store: Json) => object} options @returns {Promise<EdgeClient>} */
 function open(api, device, options = (store) => ({ store, files: true, types: { ydoc: api.ydoc } })) {
-  const store = new api.SqliteStore(new Database(join(data, `${device}.db`)));
+  const store = new api.SqliteStore(new DatabaseSync(join(data, `${device}.db`)));
   return api.EdgeClient.open({ ...options(store), device, documents: ['profile'], gateways: [node], paused: true });
 }
 

@@ -1,4 +1,4 @@
-// The runtime on which a suite runs its clients. CONVERGE_RUNTIME is `memory`, `sqlite` for better-sqlite3, or `phone`
+// The runtime on which a suite runs its clients. CONVERGE_RUNTIME is `memory`, `sqlite` for node:sqlite, or `phone`
 // for `@converge/edge/expo` with the globals of React Native.
 /** @import { Json, Platform, Storage } from '../client/types.js' */
 import assert from 'node:assert/strict';

@@ -1,15 +1,11 @@
-// SQLite for tests: better-sqlite3, and files that are deleted when the process exits.
-/** @import { Json } from '../client/types.js' */
+// SQLite for tests: node:sqlite, and files that are deleted when the process exits.
 /** @import { SqliteOptions } from '../sqlite/types.js' */
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { SqliteStore } from '../sqlite/index.js';
-
-/** @type {new (file: string, options?: object) => Json} */
-export const Database = createRequire(import.meta.url)('better-sqlite3');
 
 /** @type {string | undefined} */
 let folder;
@@ -23,4 +19,4 @@ export function newFile() {
 
 /** @param {SqliteOptions} options by default without the cost of fsync */
 export const openSqlite = (file = newFile(), options = { durability: 'relaxed' }) =>
-  new SqliteStore(new Database(file), options);
+  new SqliteStore(new DatabaseSync(file), options);

@@ -4,10 +4,11 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { DatabaseSync } from 'node:sqlite';
 import { test } from 'node:test';
 import { EdgeClient } from '../client/index.js';
 import { SqliteStore } from '../sqlite/index.js';
-import { Database, newFile, openSqlite } from './sqlite.js';
+import { newFile, openSqlite } from './sqlite.js';
 import { addTag, World } from './world.js';
 
 /** @param {TestContext} t @param {string} file @param {Options} [options] */
@@ -16,6 +17,13 @@ async function open(t, file, options) {
   const client = await EdgeClient.open({ ...given, store: given.store ?? openSqlite(file) });
   t.after(() => client.close());
   return client;
+}
+
+/** @param {string} file @param {string} sql */
+function execute(file, sql) {
+  const database = new DatabaseSync(file);
+  database.exec(sql);
+  database.close();
 }
 
 test('writes, states and subscriptions outlive the client, and unsent writes are sent once', async (t) => {
@@ -93,21 +101,21 @@ test('another user is refused, and a sign-out leaves nothing in the file', async
 });
 
 test('a full disk rejects the write and takes it out of the view, and later writes are stored', async (t) => {
-  const database = new Database(newFile());
+  const database = new DatabaseSync(newFile());
   const job = (await open(t, '', { store: new SqliteStore(database) })).document('job', 'a');
   await job.patch({ n: 1 });
-  database.pragma(`max_page_count = ${database.pragma('page_count', { simple: true })}`);
+  database.exec(`PRAGMA max_page_count = ${database.prepare('PRAGMA page_count').get()?.page_count}`);
   await assert.rejects(job.patch({ large: 'x'.repeat(100_000) }), { code: 'storage-full' });
   assert.deepEqual(job.view().value.fields, { n: 1 });
-  database.pragma('max_page_count = 1000');
+  database.exec('PRAGMA max_page_count = 1000');
   await job.patch({ large: 'x'.repeat(100_000) });
 });
 
 test('files are read in ranges, share their content, and take it with them', async (t) => {
-  const database = new Database(newFile());
+  const database = new DatabaseSync(newFile());
   const store = new SqliteStore(database);
   const client = await open(t, '', { store });
-  const pieces = () => database.prepare('SELECT count(*) FROM converge_pieces').pluck().get();
+  const pieces = () => database.prepare('SELECT count(*) AS n FROM converge_pieces').get()?.n;
   const bytes = new Uint8Array(randomBytes(600_000));
   const [a, b] = [client.document('job', 'a'), client.document('job', 'b')];
   const ref = await a.attach('photos', { bytes, type: 'image/png', name: 'a.png' });
@@ -132,7 +140,7 @@ test('files are read in ranges, share their content, and take it with them', asy
 
 test('bad arguments, lazy types, a foreign file and a later format are refused with the reason', async (t) => {
   // @ts-expect-error
-  assert.throws(() => new SqliteStore('till.db'), { code: 'invalid-argument', message: /better-sqlite3/ });
+  assert.throws(() => new SqliteStore('till.db'), { code: 'invalid-argument', message: /node:sqlite/ });
   // @ts-expect-error
   assert.throws(() => openSqlite(newFile(), { durability: 'full' }), { code: 'invalid-argument' });
   await assert.rejects(open(t, newFile(), { lazy: ['job'] }), { code: 'unsupported', message: /IndexedDB/ });
@@ -144,13 +152,13 @@ test('bad arguments, lazy types, a foreign file and a later format are refused w
 
   const later = newFile();
   await (await open(t, later)).close();
-  new Database(later).exec('UPDATE converge_head SET format = 2').close();
+  execute(later, 'UPDATE converge_head SET format = 2');
   await assert.rejects(open(t, later), { code: 'unsupported', message: /format 2/ });
 });
 
 test('a database of format 1 opens with its owner, states, writes, subscriptions and files', async (t) => {
   const file = newFile();
-  new Database(file).exec(readFileSync(new URL('sqlite-format-1.sql', import.meta.url), 'utf8')).close();
+  execute(file, readFileSync(new URL('sqlite-format-1.sql', import.meta.url), 'utf8'));
   await assert.rejects(open(t, file, { user: 'bob' }), { code: 'wrong-user' });
   const store = openSqlite(file);
   const client = await open(t, file, { store, user: 'ada' });

@@ -2,6 +2,7 @@
 /** @import { Json } from '../../client/types.js' */
 import { createCipheriv, createDecipheriv, createHash, randomFillSync } from 'node:crypto';
 import { EventEmitter } from 'node:events';
+import { DatabaseSync } from 'node:sqlite';
 import { setImmediate } from 'node:timers/promises';
 
 /** Emits `change` with a state of the application, and `network` with one of the network. */
@@ -19,7 +20,7 @@ export const addNetworkStateListener = (listener) => subscribe('network', listen
 
 /** @param {string} file */
 export async function openDatabaseAsync(file) {
-  const database = new (await import('../sqlite.js')).Database(file);
+  const database = new DatabaseSync(file);
   /** Answers in a later task, with errors of Expo's kind. @param {(...args: Json[]) => unknown} call */
   const native =
     (call) =>
@@ -32,8 +33,8 @@ export async function openDatabaseAsync(file) {
       }
     };
   return {
-    runAsync: native((sql, parameters) => database.prepare(sql).run(parameters)),
-    getAllAsync: native((sql, parameters) => database.prepare(sql).all(parameters)),
+    runAsync: native((sql, parameters) => database.prepare(sql).run(...parameters)),
+    getAllAsync: native((sql, parameters) => database.prepare(sql).all(...parameters)),
     closeAsync: native(() => database.close()),
   };
 }

@@ -38,7 +38,7 @@ class NativeClientTest {
   @BeforeEach
   void assumeNpmPackages() {
     assumeTrue(
-        Files.isDirectory(Path.of("../../node_modules/better-sqlite3")),
+        Files.isDirectory(Path.of("../../node_modules/ws")),
         "needs Node.js, and 'npm ci' in the root of the repository");
   }
 

@@ -23,7 +23,7 @@ class SiteHubTest {
   @Test
   void aSiteLosesNoAcknowledgedWriteThroughOutagesAndKills(@TempDir Path folder) throws Exception {
     assumeTrue(
-        Files.isDirectory(Path.of("../../node_modules/better-sqlite3")),
+        Files.isDirectory(Path.of("../../node_modules/ws")),
         "needs Node.js, and 'npm ci' in the root of the repository");
     NodeConfig config = BrowserClientTest.withUsers(folder);
     Path log = folder.resolve("node.js.log");

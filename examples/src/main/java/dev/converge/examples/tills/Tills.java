@@ -66,7 +66,7 @@ public final class Tills implements ExampleMain {
   private static Path repository() throws StartupException {
     return Stream.iterate(Path.of("").toAbsolutePath(), path -> path != null, Path::getParent)
         .filter(path -> Files.exists(path.resolve(HUB)))
-        .filter(path -> Files.isDirectory(path.resolve("node_modules/better-sqlite3")))
+        .filter(path -> Files.isDirectory(path.resolve("node_modules/ws")))
         .findFirst()
         .orElseThrow(
             () ->

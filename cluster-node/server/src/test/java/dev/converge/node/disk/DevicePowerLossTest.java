@@ -172,7 +172,7 @@ class DevicePowerLossTest {
   @Test
   void aCutLosesNoWriteOnNodeJs() throws Exception {
     assumeTrue(
-        Files.isDirectory(Path.of("../../node_modules/better-sqlite3")),
+        Files.isDirectory(Path.of("../../node_modules/ws")),
         "needs Node.js, and 'npm ci' in the root of the repository");
     List<String> program = List.of("node", "../../edge/js/test/power-device.js");
     Path data = Files.createDirectory(folder.resolve("device"));

@@ -32,7 +32,7 @@ final class Site {
 
   static void assumeInstalled() {
     assumeTrue(
-        Files.isDirectory(Path.of("../../node_modules/better-sqlite3")),
+        Files.isDirectory(Path.of("../../node_modules/ws")),
         "needs Node.js, and 'npm ci' in the root of the repository");
   }
 
