@@ -7,3 +7,4 @@ libraryDependencies ++= Seq(
 )
 javacOptions += "-parameters"
 fork := true
+javaOptions ++= Seq("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED")

@@ -36,6 +36,10 @@
       <plugin>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-maven-plugin</artifactId>
+        <configuration>
+          <!-- For spring-boot:run. Java warns without them. -->
+          <jvmArguments>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</jvmArguments>
+        </configuration>
       </plugin>
     </plugins>
   </build>
