@@ -237,11 +237,13 @@ class ConvergeScriptTest {
     Files.move(home.resolve("converge"), bin.resolve("converge"));
     Files.createSymbolicLink(home.resolve("converge"), bin.resolve("converge"));
 
+    String portable = "-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching";
     String cache = lib.toRealPath().resolve("classes-25.jsa").toString();
     assertThat(run(25, Map.of(), "node")).doesNotContain("AOTCache");
-    assertThat(run(25, Map.of(), "prepare")).contains("-XX:AOTCacheOutput=" + cache);
+    assertThat(run(25, Map.of(), "prepare")).contains("-XX:AOTCacheOutput=" + cache, portable);
     Files.createFile(Path.of(cache));
-    assertThat(run(25, Map.of(), "node")).contains("-XX:AOTCache=" + cache, "-Xlog:aot*=off");
+    assertThat(run(25, Map.of(), "node"))
+        .contains("-XX:AOTCache=" + cache, "-Xlog:aot*=off", portable);
     assertThat(run(26, Map.of(), "node")).as("another Java").doesNotContain("AOTCache");
     assertThat(run(25, Map.of(), "classpath")).isEqualTo(lib.toRealPath() + "/*");
   }

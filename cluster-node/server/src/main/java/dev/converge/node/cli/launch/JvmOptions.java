@@ -24,8 +24,17 @@ public record JvmOptions(int version, String chosen) {
   /** The option, up to the path, that writes a class data archive on exit. */
   static final String WRITE_ARCHIVE = "-XX:AOTCacheOutput=";
 
-  /** The options with which the JVM silently ignores an archive of other jars. */
-  public static final List<String> QUIET_ARCHIVE = List.of("-Xlog:cds=off", "-Xlog:aot*=off");
+  /**
+   * The options for reading or writing an archive. The JVM then silently ignores one of other jars.
+   * It also stores and loads no machine code, which would crash on a processor with fewer features
+   * than the one that wrote it, as in a container image.
+   */
+  public static final List<String> WITH_ARCHIVE =
+      List.of(
+          "-Xlog:cds=off",
+          "-Xlog:aot*=off",
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:-AOTAdapterCaching");
 
   /** From this Java version on, setting a final field by reflection needs a flag. */
   private static final int GUARDS_FINAL_FIELDS = 26;

@@ -62,8 +62,7 @@ final class Launcher {
       print("prepared", "yes");
       sharing = jvm.choosesSharing() ? "" : JvmOptions.READ_ARCHIVE;
     }
-    List<String> options =
-        new ArrayList<>(sharing.isEmpty() ? List.of() : JvmOptions.QUIET_ARCHIVE);
+    List<String> options = new ArrayList<>(sharing.isEmpty() ? List.of() : JvmOptions.WITH_ARCHIVE);
     // The user or the JVM selects the collector of a node or a program.
     if (!command.equals("node") && !command.equals("java") && !jvm.choosesCollector()) {
       options.add("-XX:+UseSerialGC");

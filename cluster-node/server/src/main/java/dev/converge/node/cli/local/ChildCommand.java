@@ -110,9 +110,9 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
       return List.of();
     }
     List<String> options = new ArrayList<>(List.of(JvmOptions.READ_ARCHIVE + archive));
+    options.addAll(JvmOptions.WITH_ARCHIVE);
     // Relocating the archive would give each node a private copy of all its pages.
-    options.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0"));
-    options.addAll(JvmOptions.QUIET_ARCHIVE);
+    options.add("-XX:ArchiveRelocationMode=0");
     return options;
   }
 

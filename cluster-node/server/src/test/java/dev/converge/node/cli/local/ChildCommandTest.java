@@ -55,7 +55,12 @@ class ChildCommandTest {
   @Test
   void theArchiveIsOmittedIfTheUserConfiguresClassSharing() {
     ChildCommand plain = new ChildCommand("Main", List.of("-Xmx1g"));
-    assertThat(plain.sharing("", "a.jsa")).contains("-XX:AOTCache=a.jsa");
+    assertThat(plain.sharing("", "a.jsa"))
+        .contains("-XX:AOTCache=a.jsa")
+        .containsSubsequence(
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-AOTAdapterCaching",
+            "-XX:ArchiveRelocationMode=0");
     assertThat(plain.sharing("-XX:SharedArchiveFile=own.jsa", "a.jsa")).isEmpty();
     assertThat(new ChildCommand("Main", List.of("-Xshare:off")).sharing("", "a.jsa")).isEmpty();
   }
