@@ -18,6 +18,7 @@
 
   <modules>
     <module>bom</module>
+    <module>test-support</module>
     <module>crdt</module>
     <module>crdt/pekko</module>
     <module>replicated-es</module>
@@ -144,6 +145,11 @@
         <version>${junit.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.converge</groupId>
+        <artifactId>converge-test-support</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <!-- Every Pekko module is named: the plugins bring older ones, and mixed versions do not start. -->
       <dependency>

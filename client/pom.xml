@@ -25,6 +25,11 @@
       <artifactId>pekko-coordination_${scala.binary}</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.converge</groupId>
+      <artifactId>converge-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <build>
     <plugins>

@@ -122,6 +122,11 @@
       <artifactId>nimbus-jose-jwt</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.converge</groupId>
+      <artifactId>converge-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <build>
     <plugins>

@@ -21,6 +21,11 @@
       <groupId>dev.converge</groupId>
       <artifactId>converge-node-core</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.converge</groupId>
+      <artifactId>converge-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <build>
     <plugins>

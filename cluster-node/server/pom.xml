@@ -285,6 +285,11 @@
       <artifactId>swagger-parser-v3</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.converge</groupId>
+      <artifactId>converge-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <build>
     <plugins>

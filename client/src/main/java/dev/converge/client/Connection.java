@@ -52,8 +52,8 @@ final class Connection implements Flow.Subscriber<String> {
   void open(HttpRequest request) {
     CompletableFuture<HttpResponse<String>> sent =
         transport
-            .http()
-            .sendAsync(
+            .exchanges()
+            .send(
                 request,
                 info -> {
                   tellsEndOfFirstRound = info.headers().firstValue(Request.RUN).isPresent();
@@ -97,7 +97,8 @@ final class Connection implements Flow.Subscriber<String> {
       open.cancel();
     }
     CompletableFuture<?> sent = exchange;
-    if (sent != null) {
+    // That could interrupt the listener, so onNext does it once the listener has returned.
+    if (sent != null && !isListenerBusy) {
       sent.cancel(true);
     }
   }
@@ -137,36 +138,37 @@ final class Connection implements Flow.Subscriber<String> {
   public void onSubscribe(Flow.Subscription subscription) {
     lines = subscription;
     limit = transport.limits().silence();
-    if (over.get()) {
-      subscription.cancel();
-    } else {
-      next(subscription);
-    }
+    since = System.nanoTime();
+    next(subscription);
   }
 
   private void next(Flow.Subscription open) {
-    since = System.nanoTime();
-    isListenerBusy = false;
-    open.request(1);
+    if (over.get()) {
+      close();
+    } else {
+      open.request(1);
+    }
   }
 
   @Override
   public void onNext(String line) {
     Flow.Subscription open = lines;
-    if (over.get() || open == null) {
+    if (open == null) {
       return;
     }
     isListenerBusy = true;
     try {
-      take(line);
+      if (!over.get()) {
+        take(line);
+      }
     } catch (RuntimeException e) {
       LOG.warn("The listener of {} failed; the event will be redelivered: {}", reader.path(), e, e);
       over(() -> reader.broke(e));
-      return;
+    } finally {
+      since = System.nanoTime();
+      isListenerBusy = false;
     }
-    if (!over.get()) {
-      next(open);
-    }
+    next(open);
   }
 
   private void take(String line) {

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A returned stage fails with a {@link ProblemException} if a node rejects the request, with an
  * {@link OutcomeUnknownException} if a write may or may not have been committed, and with a plain
  * {@link NoAnswerException} if no node responds in time. Cancelling a stage stops its retries.
+ * Stages complete on the client's own threads, so their functions may block.
  *
  * <p>Each client has a session that tracks what it has read and written. Entity commands and {@link
  * EntityClient#get(String)} use the session, so they provide read-your-writes consistency on any
@@ -306,10 +307,14 @@ public final class ConvergeClient implements AutoCloseable {
   /**
    * Closes all subscriptions and aborts all calls of this client and of every client that shares
    * its connections through {@link #newSession} or {@link #within}. Further calls fail. Idempotent.
+   *
+   * <p>It first runs the loss callback of each lease that is held, on this thread, and lets the
+   * lease expire within a fifth of its duration. It waits for that, and for releases in flight, up
+   * to the {@linkplain Builder#attemptTimeout timeout of one attempt}.
    */
   @Override
   public void close() {
-    transport.underWay().close();
+    transport.underWay().close(transport.limits().attempt());
   }
 
   /** A builder for {@link ConvergeClient}. Not thread-safe. */
@@ -439,10 +444,9 @@ public final class ConvergeClient implements AutoCloseable {
         throw new IllegalStateException(
             "no nodes are configured; add at least one, such as http://127.0.0.1:8551");
       }
-      HttpClient client = client();
+      Exchanges exchanges = new Exchanges(client());
       Nodes known = new Nodes(nodes, System.nanoTime());
-      HostSearch search = new HostSearch(client, known, workers, limits.attempt());
-      Exchanges exchanges = Exchanges.of(client, http == null);
+      HostSearch search = new HostSearch(exchanges, known, workers, limits.attempt());
       return new ConvergeClient(
           new Transport(known, search, exchanges, limits, keys, token, onConnect), new Session());
     }

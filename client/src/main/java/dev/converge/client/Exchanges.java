@@ -1,90 +1,75 @@
 package dev.converge.client;
 
+import java.io.IOException;
 import java.net.http.HttpClient;
-import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
-import java.net.http.HttpResponse.BodySubscribers;
-import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Sends requests whose responses are strings. Thread-safe.
- *
- * <p>The JDK's client completes each call in the common pool. With up to two processors there is no
- * such pool, and it starts a thread for each response, which costs more than half as much as the
- * request itself. There, the response is taken from its body handler, and the JDK's future is
- * completed before it would start that thread.
+ * Sends each request on a thread of its own, where the caller's functions then run and may block.
+ * {@link HttpClient#sendAsync} would report each response and failure in the common pool, which the
+ * application can fill. Thread-safe.
  */
 final class Exchanges {
-  record Response(int statusCode, HttpHeaders headers, String body) {}
-
-  /** Callers' functions run here, and may block. */
-  private static final Executor THREADS =
-      Executors.newCachedThreadPool(
-          task -> {
-            Thread thread = new Thread(task, "converge-client");
-            thread.setDaemon(true);
-            return thread;
-          });
+  private static final ThreadFactory VIRTUAL = Thread.ofVirtual().name("converge-client").factory();
 
   private final HttpClient http;
-  private final boolean completesEarly;
+  private final Executor threads;
 
-  Exchanges(HttpClient http, boolean completesEarly) {
+  /** Creates exchanges on virtual threads, so that thousands can be in flight. */
+  Exchanges(HttpClient http) {
+    this(http, task -> VIRTUAL.newThread(task).start());
+  }
+
+  private Exchanges(HttpClient http, Executor threads) {
     this.http = http;
-    this.completesEarly = completesEarly;
+    this.threads = threads;
   }
 
-  /** Only a client's own {@code http} qualifies, because a caller's may observe its futures. */
-  static Exchanges of(HttpClient http, boolean isOwn) {
-    return new Exchanges(http, isOwn && ForkJoinPool.getCommonPoolParallelism() <= 1);
+  /** Returns exchanges that also proceed while the application's virtual threads compute. */
+  Exchanges onPlatformThreads() {
+    return new Exchanges(http, Later.THREADS);
   }
 
-  HttpClient http() {
-    return http;
-  }
-
-  /** Starts an exchange. Cancelling the result aborts it. */
-  CompletableFuture<Response> send(HttpRequest request) {
-    CompletableFuture<Response> received = new CompletableFuture<>();
-    BodyHandler<String> handler =
-        head ->
-            BodySubscribers.mapping(
-                BodySubscribers.ofString(StandardCharsets.UTF_8),
-                body -> {
-                  received.complete(new Response(head.statusCode(), head.headers(), body));
-                  return body;
-                });
-    CompletableFuture<HttpResponse<String>> exchange = http.sendAsync(request, handler);
-    CompletableFuture<Response> result = new CompletableFuture<>();
-    exchange.whenComplete(
-        (response, error) -> {
-          if (error != null) {
-            result.completeExceptionally(error);
-          } else if (response != null) {
-            result.complete(
-                new Response(response.statusCode(), response.headers(), response.body()));
-          }
-        });
-    if (completesEarly) {
-      received.thenAccept(
-          response -> {
-            if (exchange.complete(null)) {
-              THREADS.execute(() -> result.complete(response));
-            }
-          });
-    }
+  /** Starts an exchange. Cancelling the result aborts it, and may interrupt the handler. */
+  <T> CompletableFuture<HttpResponse<T>> send(HttpRequest request, BodyHandler<T> handler) {
+    CompletableFuture<HttpResponse<T>> result = new CompletableFuture<>();
+    // Only one side ends the exchange, so that no function of the caller is interrupted.
+    AtomicBoolean hasEnded = new AtomicBoolean();
+    FutureTask<Boolean> exchange =
+        new FutureTask<>(
+            () -> {
+              try {
+                HttpResponse<T> response = http.send(request, handler);
+                return !hasEnded.getAndSet(true) && result.complete(response);
+              } catch (Throwable e) {
+                return !hasEnded.getAndSet(true) && result.completeExceptionally(original(e));
+              }
+            });
     result.whenComplete(
         (response, error) -> {
-          if (!exchange.isDone()) {
+          if (!hasEnded.getAndSet(true)) {
             exchange.cancel(true);
           }
         });
+    threads.execute(exchange);
     return result;
+  }
+
+  /** Unwraps a failure, which {@code send} turns into an IOException even if it is a handler's. */
+  private static Throwable original(Throwable error) {
+    Throwable cause = error.getCause();
+    return error instanceof IOException
+            && cause != null
+            && Objects.equals(cause.getMessage(), error.getMessage())
+        ? cause
+        : error;
   }
 }

@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
 /**
  * An acquired lease, which is renewed after each fifth of its duration. It counts as lost once four
  * fifths have passed, on the monotonic clock, since the last successful renewal was sent. The last
- * fifth allows for the difference between the nodes' clocks. Thread-safe.
+ * fifth allows for the difference between the nodes' clocks, and for the job to stop. Neither the
+ * renewals nor the report of a loss use a thread that the application can occupy. Thread-safe.
  */
 public final class HeldLease {
   private static final Logger LOG = LoggerFactory.getLogger(HeldLease.class);
@@ -25,8 +26,6 @@ public final class HeldLease {
   private final long token;
   private final Duration duration;
   private final Consumer<Throwable> onLoss;
-
-  private final Runnable onClose;
 
   // Guarded by this.
   private long validUntil;
@@ -42,8 +41,6 @@ public final class HeldLease {
     this.token = token;
     this.duration = duration;
     this.onLoss = onLoss;
-    this.onClose =
-        () -> lose(new IllegalStateException("the client of lease '" + id + "' is closed"));
   }
 
   static Duration interval(Duration duration) {
@@ -72,20 +69,32 @@ public final class HeldLease {
    */
   public CompletionStage<Void> release() {
     end();
-    return client
-        .run("release", token)
-        .<Void>thenApply(released -> null)
-        .exceptionallyCompose(
-            error ->
-                LeaseClient.isRefusal(error, "lost")
-                    ? CompletableFuture.completedFuture(null)
-                    : CompletableFuture.failedFuture(error));
+    return client.giveUp(Command.of("release"), token);
   }
 
-  /** Starts the renewals, after a successful command that was sent then. */
+  /**
+   * Starts the renewals, after a successful command that was sent then.
+   *
+   * @throws IllegalStateException if the client is closing
+   */
   void start(long sentAt) {
     extend(sentAt);
-    client.underWay().began(onClose);
+    if (!client.handovers().add(this)) {
+      release();
+      throw closed();
+    }
+  }
+
+  /** Reports the loss. The job may still be stopping, so it gets as long as after any loss. */
+  void handOver() {
+    if (lose(closed())) {
+      client.giveUp(
+          Command.of("shorten").with("remainingMillis", interval(duration).toMillis()), token);
+    }
+  }
+
+  private IllegalStateException closed() {
+    return new IllegalStateException("the client of lease '" + id + "' is closed");
   }
 
   private synchronized void extend(long sentAt) {
@@ -100,7 +109,7 @@ public final class HeldLease {
   private void renew() {
     long sentAt = System.nanoTime();
     if (isHeld()) {
-      client.run("renew", token).whenComplete((state, error) -> renewed(sentAt, error));
+      client.renew(token).whenComplete((state, error) -> renewed(sentAt, error));
     }
   }
 
@@ -130,14 +139,17 @@ public final class HeldLease {
     lose(why);
   }
 
-  private void lose(Throwable why) {
-    if (end()) {
-      try {
-        onLoss.accept(why);
-      } catch (RuntimeException e) {
-        LOG.error("the callback for the loss of lease '{}' failed", id, e);
-      }
+  /** Returns whether this call has ended the lease. */
+  private boolean lose(Throwable why) {
+    if (!end()) {
+      return false;
     }
+    try {
+      onLoss.accept(why);
+    } catch (RuntimeException | Error e) {
+      LOG.error("the callback for the loss of lease '{}' failed", id, e);
+    }
+    return true;
   }
 
   /** Returns whether this call has ended the lease. */
@@ -146,7 +158,7 @@ public final class HeldLease {
     hasEnded = true;
     expiry.cancel(false);
     renewal.cancel(false);
-    client.underWay().ended(onClose);
+    client.handovers().remove(this);
     return isFirst;
   }
 }

@@ -1,7 +1,6 @@
 package dev.converge.client;
 
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class HostSearch {
   private static final Logger LOG = LoggerFactory.getLogger(HostSearch.class);
 
-  private final HttpClient http;
+  private final Exchanges exchanges;
   private final Nodes nodes;
   private final Callable<? extends Collection<URI>> workers;
   private final Duration limit;
@@ -35,8 +34,11 @@ final class HostSearch {
    * @param limit the timeout of a health check
    */
   HostSearch(
-      HttpClient http, Nodes nodes, Callable<? extends Collection<URI>> workers, Duration limit) {
-    this.http = http;
+      Exchanges exchanges,
+      Nodes nodes,
+      Callable<? extends Collection<URI>> workers,
+      Duration limit) {
+    this.exchanges = exchanges;
     this.nodes = nodes;
     this.workers = workers;
     this.limit = limit;
@@ -62,7 +64,7 @@ final class HostSearch {
 
   private void start() {
     if (isListing.compareAndSet(false, true)) {
-      CompletableFuture.runAsync(this::search);
+      Later.THREADS.execute(this::search);
     }
   }
 
@@ -83,7 +85,7 @@ final class HostSearch {
   private void ask(Nodes.Node node) {
     CompletableFuture.completedFuture(node.url())
         .thenApply(url -> HttpRequest.newBuilder(Transport.at(url, "/health/live")).timeout(limit))
-        .thenCompose(request -> http.sendAsync(request.build(), BodyHandlers.discarding()))
+        .thenCompose(request -> exchanges.send(request.build(), BodyHandlers.discarding()))
         .whenComplete(
             (response, error) -> {
               if (error == null) {

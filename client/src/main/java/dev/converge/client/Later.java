@@ -3,11 +3,27 @@ package dev.converge.client;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Helpers for what the JDK's stages lack: cancellation of a whole chain, and timers. */
 final class Later {
+  /** The threads for timed and background work. They start on demand, so a task may block. */
+  static final Executor THREADS =
+      Executors.newCachedThreadPool(Thread.ofPlatform().name("converge-client").daemon().factory());
+
+  /**
+   * Only hands tasks to {@link #THREADS}. The JDK's shared timer is late while it runs a function
+   * that the application has attached to a timeout. Unlike the other schedulers, this one takes no
+   * lock for the timeout of each request.
+   */
+  private static final ScheduledExecutorService TIMER = new ForkJoinPool(1);
+
   private Later() {}
 
   /**
@@ -29,7 +45,10 @@ final class Later {
   /** Runs something after a while, unless the result is cancelled before. */
   static CompletableFuture<?> run(Duration pause, Runnable task) {
     CompletableFuture<Void> alarm = new CompletableFuture<>();
-    alarm.thenRunAsync(task);
-    return alarm.completeOnTimeout(null, pause.toNanos(), TimeUnit.NANOSECONDS);
+    alarm.thenRunAsync(task, THREADS);
+    Future<?> timer =
+        TIMER.schedule(() -> alarm.complete(null), pause.toNanos(), TimeUnit.NANOSECONDS);
+    alarm.whenComplete((due, cancelled) -> timer.cancel(false));
+    return alarm;
   }
 }

@@ -74,7 +74,7 @@ final class RawRequest<T> {
       return;
     }
     mayHaveArrived = true;
-    CompletableFuture<HttpResponse<T>> exchange = transport.http().sendAsync(request, this::reader);
+    CompletableFuture<HttpResponse<T>> exchange = transport.exchanges().send(request, this::reader);
     inFlight = exchange;
     abortIfFailed();
     exchange.whenComplete(

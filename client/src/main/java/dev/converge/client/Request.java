@@ -3,6 +3,8 @@ package dev.converge.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +41,9 @@ final class Request {
    * reached again.
    */
   private static final int MOST_OTHER_RUNS = 3;
+
+  private static final HttpResponse.BodyHandler<String> TEXT =
+      HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8);
 
   private final Transport transport;
   private final String method;
@@ -304,9 +309,9 @@ final class Request {
   private void exchange(
       HttpRequest request,
       Duration limit,
-      Consumer<Exchanges.Response> onResponse,
+      Consumer<HttpResponse<String>> onResponse,
       Consumer<Throwable> onFailure) {
-    CompletableFuture<Exchanges.Response> exchange = transport.exchanges().send(request);
+    CompletableFuture<HttpResponse<String>> exchange = transport.exchanges().send(request, TEXT);
     underWay = exchange;
     if (isStopped()) {
       stop();
@@ -401,7 +406,7 @@ final class Request {
     after(at, outcome, isCutShort && before != null ? before : cause);
   }
 
-  private void came(Nodes.Node at, Exchanges.Response response, List<String> tokens) {
+  private void came(Nodes.Node at, HttpResponse<String> response, List<String> tokens) {
     long now = System.nanoTime();
     transport.search().learn(at, response.headers());
     int status = response.statusCode();

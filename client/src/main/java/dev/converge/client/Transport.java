@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -88,6 +87,7 @@ final class Transport {
   /** The operations in progress, which end when the client is closed. */
   static final class UnderWay {
     private final Set<Runnable> ends = ConcurrentHashMap.newKeySet();
+    private final Handovers handovers = new Handovers();
     private volatile boolean isClosed;
 
     /**
@@ -110,9 +110,16 @@ final class Transport {
       ends.remove(end);
     }
 
-    void close() {
-      isClosed = true;
-      ends.forEach(Runnable::run);
+    Handovers handovers() {
+      return handovers;
+    }
+
+    /** Ends all operations, after waiting up to {@code limit} for the handover of leases. */
+    void close(Duration limit) {
+      if (handovers.close(limit)) {
+        isClosed = true;
+        ends.forEach(Runnable::run);
+      }
     }
   }
 
@@ -120,6 +127,21 @@ final class Transport {
   Transport with(Limits other) {
     return new Transport(
         exchanges, keys, token, onConnect, other, nodes, search, pace, underWay, unknownWrites);
+  }
+
+  /** Returns a copy whose threads and retry budget the application's calls cannot use up. */
+  Transport reserved(Limits other) {
+    return new Transport(
+        exchanges.onPlatformThreads(),
+        keys,
+        token,
+        onConnect,
+        other,
+        nodes,
+        search,
+        new Pace(System.nanoTime()),
+        underWay,
+        unknownWrites);
   }
 
   String newKey() {
@@ -160,10 +182,6 @@ final class Transport {
   /** Reports that a subscription is about to connect to {@code node}. */
   void connects(Nodes.Node node) {
     onConnect.accept(node.url());
-  }
-
-  HttpClient http() {
-    return exchanges.http();
   }
 
   Exchanges exchanges() {

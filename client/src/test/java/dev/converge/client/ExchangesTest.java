@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ExchangesTest {
   private final HttpClient http =
@@ -21,25 +23,46 @@ class ExchangesTest {
     return HttpRequest.newBuilder(node.url()).POST(HttpRequest.BodyPublishers.noBody()).build();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aCallersFunctionMayWaitForAnotherResponse(boolean completesEarly) throws Exception {
-    Exchanges exchanges = new Exchanges(http, completesEarly);
+  private CompletableFuture<HttpResponse<String>> send(FakeNode node) {
+    return new Exchanges(http).send(to(node), BodyHandlers.ofString());
+  }
+
+  @Test
+  void aHandlersFailureIsNotTakenForOneOfTheConnection() throws Exception {
+    try (FakeNode node = new FakeNode(FakeNode.shows(1))) {
+      BodyHandler<Void> fails =
+          head -> {
+            throw new IllegalStateException("the disk is full");
+          };
+      assertThatThrownBy(() -> new Exchanges(http).send(to(node), fails).get(30, TimeUnit.SECONDS))
+          .hasCauseInstanceOf(IllegalStateException.class);
+    }
+  }
+
+  @Test
+  void cancellingClosesTheConnection() throws Exception {
+    try (FakeNode node = new FakeNode(FakeNode.HANGS)) {
+      CompletableFuture<?> response = send(node);
+      node.awaitAsked();
+      response.cancel(true);
+      http.shutdown();
+      assertThat(http.awaitTermination(Duration.ofSeconds(30))).isTrue();
+    }
+  }
+
+  @Test
+  void aCallersFunctionMayWaitForAnotherResponse() throws Exception {
     try (FakeNode node = new FakeNode(FakeNode.says(409, "größer", "Retry-After", "7"))) {
-      Exchanges.Response response =
-          exchanges
-              .send(to(node))
-              .thenApply(first -> exchanges.send(to(node)).join())
-              .get(30, TimeUnit.SECONDS);
+      HttpResponse<String> response =
+          send(node).thenApply(first -> send(node).join()).get(30, TimeUnit.SECONDS);
       assertThat(response.statusCode()).isEqualTo(409);
       assertThat(response.headers().firstValue("Retry-After")).contains("7");
       assertThat(response.body()).isEqualTo("größer");
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aTruncatedBodyIsAFailure(boolean completesEarly) throws Exception {
+  @Test
+  void aTruncatedBodyIsAFailure() throws Exception {
     FakeNode.Script truncates =
         (node, exchange) -> {
           exchange.sendResponseHeaders(200, 10);
@@ -47,7 +70,7 @@ class ExchangesTest {
           exchange.getResponseBody().flush();
         };
     try (FakeNode node = new FakeNode(truncates)) {
-      CompletableFuture<?> response = new Exchanges(http, completesEarly).send(to(node));
+      CompletableFuture<?> response = send(node);
       assertThatThrownBy(() -> response.get(30, TimeUnit.SECONDS))
           .hasCauseInstanceOf(IOException.class);
     }
@@ -55,11 +78,10 @@ class ExchangesTest {
 
   @Test
   void aResponseStartsNoThread() throws Exception {
-    Exchanges exchanges = Exchanges.of(http, true);
     try (FakeNode node = new FakeNode(FakeNode.shows(1))) {
       long before = ManagementFactory.getThreadMXBean().getTotalStartedThreadCount();
       for (int i = 0; i < 60; i++) {
-        exchanges.send(to(node)).get(30, TimeUnit.SECONDS);
+        send(node).get(30, TimeUnit.SECONDS);
       }
       assertThat(ManagementFactory.getThreadMXBean().getTotalStartedThreadCount() - before)
           .isLessThan(40);

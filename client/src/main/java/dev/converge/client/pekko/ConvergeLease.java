@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * and the split brain resolver. Name this class as the {@code lease-class} of a section that has
  * the URLs in {@code nodes}, and optionally a bearer {@code token} and a file of CA certificates in
  * {@code trust}. The duration is the section's {@code heartbeat-timeout}. Thread-safe.
+ *
+ * <p>Unlike Pekko's contract, only the instance that holds the lease can acquire it again. Another
+ * one with the same owner is refused, because the first may still be running.
  */
 public final class ConvergeLease extends Lease {
   /** Cluster Sharding has a lease for each shard, and they share their connections. */
@@ -52,11 +55,6 @@ public final class ConvergeLease extends Lease {
                 settings.leaseName(),
                 settings.ownerName(),
                 settings.timeoutSettings().getHeartbeatTimeout());
-    // The lease then expires, unless its user has released it.
-    system
-        .getWhenTerminated()
-        .thenRun(
-            () -> Optional.ofNullable(CLIENTS.remove(section)).ifPresent(ConvergeClient::close));
   }
 
   private static ConvergeClient connect(Section section) {
@@ -70,7 +68,15 @@ public final class ConvergeLease extends Lease {
     if (config.hasPath("trust")) {
       builder.trust(Path.of(config.getString("trust")));
     }
-    return builder.build();
+    ConvergeClient client = builder.build();
+    // Before the system counts as terminated, so that its leases are handed over before an exit.
+    Runnable close =
+        () -> {
+          CLIENTS.remove(section);
+          client.close();
+        };
+    section.system().registerOnTermination(close);
+    return client;
   }
 
   @Override
@@ -95,7 +101,8 @@ public final class ConvergeLease extends Lease {
   }
 
   private boolean hold(Optional<HeldLease> lease) {
-    held = lease.orElse(null);
+    // A lease that was lost is kept for a release, because the nodes may still have it.
+    lease.ifPresent(acquired -> held = acquired);
     return lease.isPresent();
   }
 
@@ -108,7 +115,8 @@ public final class ConvergeLease extends Lease {
     return inOrder(
         () -> {
           HeldLease lease = held;
-          return lease == null ? completedFuture(true) : lease.release().thenApply(done -> true);
+          CompletionStage<Void> released = lease == null ? completedFuture(null) : lease.release();
+          return released.thenCombine(client.abandon(), (first, second) -> true);
         });
   }
 

@@ -14,6 +14,8 @@ import dev.converge.node.security.NodeTls;
 import dev.converge.node.storage.DatabaseCheck;
 import dev.converge.node.tracing.Telemetry;
 import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.threads.Daemon;
+import dev.converge.pekko.threads.ScalaStages;
 import dev.converge.pekko.threads.Scheduler;
 import io.opentelemetry.api.OpenTelemetry;
 import java.util.List;
@@ -67,14 +69,13 @@ record NodeWiring(
         ReplicationWiring.start(setup, network, storage, types, run, features, lifetime);
     ServiceWiring services =
         ServiceWiring.start(setup, storage, types, replication, run, features, lifetime);
-    storage
-        .system()
-        .getWhenTerminated()
-        .thenRun(
+    ScalaStages.plain(storage.system().getWhenTerminated())
+        .thenRunAsync(
             () ->
                 lifetime
                     .ended()
-                    .complete(new IllegalStateException("its actor system has terminated")));
+                    .complete(new IllegalStateException("its actor system has terminated")),
+            Daemon.SHARED);
     StartupWait startup =
         new StartupWait(
             config,

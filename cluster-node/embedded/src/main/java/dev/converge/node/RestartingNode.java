@@ -30,6 +30,9 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
   /** Guarded by this. */
   private ConvergeNode node;
 
+  /** Incomplete during a restart. */
+  private volatile CompletableFuture<ConvergeNode> current;
+
   private final List<Consumer<ConvergeNode>> actions = new ArrayList<>();
   private final List<EntitiesBinding> bindings = new ArrayList<>();
   private boolean stopping;
@@ -37,6 +40,7 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
   private RestartingNode(NodeSetup setup, ConvergeNode node) {
     this.setup = setup;
     this.node = node;
+    this.current = CompletableFuture.completedFuture(node);
   }
 
   /**
@@ -66,9 +70,18 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
     return node;
   }
 
-  /** Returns the current node. Each restart creates a new instance. */
+  /** Returns the current node, and waits during a restart. Each restart creates a new instance. */
   public synchronized ConvergeNode node() {
     return node;
+  }
+
+  /**
+   * Works like {@link #node}, but does not block.
+   *
+   * @return a stage that fails if the restart does
+   */
+  public CompletionStage<ConvergeNode> started() {
+    return current.minimalCompletionStage();
   }
 
   /**
@@ -109,30 +122,45 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
   }
 
   private void restart(ConvergeNode running) {
-    synchronized (this) {
-      if (stopping || running.isLeaving()) {
-        return;
-      }
-      LOG.info(
-          "{} is restarting to return after a suspension, a retirement or a loss of commits",
-          running.name());
-      CompletableFuture<EntitiesBinding.Node> next = new CompletableFuture<>();
-      bindings.forEach(binding -> binding.bind(next));
-      running.stopToRestart();
-      if (running.isLeaving()) {
-        next.complete(running.binding());
-        return;
-      }
-      try {
-        node = ConvergeNode.startIncarnation(setup);
-        watch(node);
-        next.complete(node.binding());
-        List.copyOf(actions).forEach(action -> action.accept(node));
-      } catch (StartupException | RuntimeException e) {
-        next.completeExceptionally(e);
-        node.stopToRestart();
-        terminated.completeExceptionally(e);
-      }
+    CompletableFuture<ConvergeNode> restarted = new CompletableFuture<>();
+    try {
+      // Outside the lock, because the callers' functions run here.
+      restarted.complete(replace(running, restarted));
+    } catch (StartupException | RuntimeException | Error e) {
+      terminated.completeExceptionally(e);
+      restarted.completeExceptionally(e);
+    }
+  }
+
+  private synchronized ConvergeNode replace(
+      ConvergeNode running, CompletableFuture<ConvergeNode> restarted) throws StartupException {
+    if (stopping || running.isLeaving()) {
+      return running;
+    }
+    current = restarted;
+    LOG.info(
+        "{} is restarting to return after a suspension, a retirement or a loss of commits",
+        running.name());
+    CompletableFuture<EntitiesBinding.Node> next = new CompletableFuture<>();
+    bindings.forEach(binding -> binding.bind(next));
+    running.stopToRestart();
+    if (running.isLeaving()) {
+      next.complete(running.binding());
+      return running;
+    }
+    try {
+      node = ConvergeNode.startIncarnation(setup);
+      watch(node);
+      // An action may ask for the node, and must not wait for its own end.
+      current = CompletableFuture.completedFuture(node);
+      next.complete(node.binding());
+      List.copyOf(actions).forEach(action -> action.accept(node));
+      return node;
+    } catch (StartupException | RuntimeException e) {
+      current = restarted;
+      next.completeExceptionally(e);
+      node.stopToRestart();
+      throw e;
     }
   }
 

@@ -26,6 +26,7 @@ import dev.converge.pekko.journal.Servers;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.threads.ScalaStages;
 import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.trace.WriteTraces;
 import io.opentelemetry.api.OpenTelemetry;
@@ -191,7 +192,7 @@ public record StorageWiring(
   private static void terminate(ActorSystem<Void> system)
       throws InterruptedException, ExecutionException, TimeoutException {
     system.terminate();
-    StartedParts.await(system.getWhenTerminated());
+    StartedParts.await(ScalaStages.plain(system.getWhenTerminated()));
   }
 
   private record Journals(

@@ -3,6 +3,7 @@ package dev.converge.projection;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.pekko.EntityKey;
+import dev.converge.pekko.threads.ScalaStages;
 import dev.converge.projection.FencedSource.Batch;
 import java.sql.Connection;
 import java.util.Map;
@@ -151,7 +152,7 @@ public final class JdbcProjections {
 
   private static CompletionStage<Void> createTables(
       ActorSystem<?> system, Supplier<Session> sessions, Fence fence, Executor blocking) {
-    return JdbcProjection.<Session>createTablesIfNotExists(sessions, system)
+    return ScalaStages.plain(JdbcProjection.<Session>createTablesIfNotExists(sessions, system))
         .thenRunAsync(fence::createTable, blocking)
         .exceptionallyAsync(
             error -> {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** An actor type on a node, over HTTP and from a device. */
 @Tag("integration")
 @Tag("any-partitions")
+@Tag("blocked-common-pool")
 class ActorTypesTest {
   @RegisterExtension
   static final NodeFixture NODE = new NodeFixture().building(node -> node.serve(Desk.TYPE));

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes with wrong remote addresses for each other, which learn the right ones over HTTP. */
 @Tag("integration")
+@Tag("blocked-common-pool")
 class HttpDiscoveryTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -60,7 +61,8 @@ class HttpDiscoveryTest {
   @Test
   void entitiesAndStoreAreTheSameAndTheNodesAreReadyAndReachableAlsoAfterARestart()
       throws Exception {
-    CompletableFuture<ConvergeNode> starting = CompletableFuture.supplyAsync(() -> start(1));
+    CompletableFuture<ConvergeNode> starting =
+        CompletableFuture.supplyAsync(() -> start(1), task -> new Thread(task).start());
     ConvergeNode second = start(2);
     ConvergeNode first = starting.join();
     try {

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Webhooks of real nodes, to receivers on loopback. */
 @Tag("integration")
+@Tag("blocked-common-pool")
 class WebhooksTest {
   private static final JsonNode INCREMENT = json("{'command':'increment'}");
   private static final JsonNode REASON = json("{'reason':'a request'}");

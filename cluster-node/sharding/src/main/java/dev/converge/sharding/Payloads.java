@@ -2,6 +2,7 @@ package dev.converge.sharding;
 
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.threads.ScalaStages;
 import dev.converge.sharding.Message.Payload;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -46,9 +47,8 @@ final class Payloads {
     }
     SourceRef<byte[]> pieces = StreamRefResolver.get(system).resolveSourceRef(reference);
     byte[] bytes = new byte[length];
-    return pieces
-        .getSource()
-        .runFold(ByteBuffer.wrap(bytes), ByteBuffer::put, system)
+    return ScalaStages.plain(
+            pieces.getSource().runFold(ByteBuffer.wrap(bytes), ByteBuffer::put, system))
         .thenApply(
             whole -> {
               if (whole.hasRemaining()) {

@@ -1,6 +1,7 @@
 package dev.converge.sharding;
 
 import dev.converge.node.region.RegionMember;
+import dev.converge.pekko.threads.ScalaStages;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -91,7 +92,7 @@ final class WorkerSystem {
   }
 
   boolean hasEnded() {
-    return system.getWhenTerminated().toCompletableFuture().isDone();
+    return system.whenTerminated().isCompleted();
   }
 
   void found() {
@@ -117,7 +118,8 @@ final class WorkerSystem {
   private void handOver(Duration limit) {
     if (isMember()) {
       await(
-          Patterns.gracefulStop(shardRegion, limit, ShardRegion.gracefulShutdownInstance()),
+          ScalaStages.plain(
+              Patterns.gracefulStop(shardRegion, limit, ShardRegion.gracefulShutdownInstance())),
           limit,
           "hand all partitions over");
     }
@@ -136,10 +138,11 @@ final class WorkerSystem {
     // Pekko would wait for it to deliver its buffer, which the last worker cannot.
     system.classicSystem().stop(proxy);
     system.terminate();
-    if (!await(system.getWhenTerminated(), LEAVE_LIMIT, "leave the cluster")) {
+    CompletionStage<?> terminated = ScalaStages.plain(system.getWhenTerminated());
+    if (!await(terminated, LEAVE_LIMIT, "leave the cluster")) {
       // Leaving waits for unreachable members; the others then remove this one as a failed member.
       cluster.down(cluster.selfAddress());
-      await(system.getWhenTerminated(), LEAVE_LIMIT.dividedBy(2), "terminate its actor system");
+      await(terminated, LEAVE_LIMIT.dividedBy(2), "terminate its actor system");
     }
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
+import dev.converge.node.cluster.HttpCalls;
 import dev.converge.node.config.WebhookSettings;
 import dev.converge.node.entity.GuardedType;
 import dev.converge.node.entity.HostedType;
@@ -121,7 +122,7 @@ public final class Webhook implements ChangeReceiver {
             .POST(BodyPublishers.ofByteArray(body))
             .build();
     CompletableFuture<HttpResponse<Void>> sent =
-        client.sendAsync(request, BodyHandlers.discarding());
+        HttpCalls.send(client, request, BodyHandlers.discarding());
     // The request's own timeout would end at the response's headers.
     return sent.thenApply(
             response -> {

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigValueFactory;
 import dev.converge.node.config.PekkoManifests;
 import dev.converge.node.members.ClusterView.MemberView;
 import dev.converge.pekko.PeerQuestions;
+import dev.converge.pekko.threads.ScalaStages;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -200,7 +201,7 @@ public final class ActorCluster implements AutoCloseable {
   }
 
   private void look() {
-    if (system.getWhenTerminated().toCompletableFuture().isDone()) {
+    if (system.whenTerminated().isCompleted()) {
       LOG.info("{}: the actor system has terminated; starting a new one", node);
       system = begin();
       seeds = List.of();
@@ -254,9 +255,7 @@ public final class ActorCluster implements AutoCloseable {
     }
     system.terminate();
     try {
-      system
-          .getWhenTerminated()
-          .toCompletableFuture()
+      ScalaStages.plain(system.getWhenTerminated())
           .orTimeout(END_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
           .join();
     } catch (CompletionException e) {

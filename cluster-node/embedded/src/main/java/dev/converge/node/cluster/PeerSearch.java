@@ -84,7 +84,7 @@ final class PeerSearch {
             .timeout(ANSWER_LIMIT)
             .build();
     CompletableFuture<HttpResponse<String>> answer =
-        client.client().sendAsync(request, limitedText());
+        HttpCalls.send(client.client(), request, limitedText());
     asking.add(peer.name());
     answer
         // The request's own timeout ends with the headers.
@@ -92,9 +92,7 @@ final class PeerSearch {
         .whenComplete(
             (response, failure) -> {
               asking.remove(peer.name());
-              if (failure != null) {
-                answer.cancel(true);
-              } else if (response.statusCode() == 200) {
+              if (failure == null && response.statusCode() == 200) {
                 answered(peer, response.body());
               }
             });

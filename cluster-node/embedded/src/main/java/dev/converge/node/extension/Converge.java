@@ -122,7 +122,8 @@ public final class Converge implements Extension {
 
   /**
    * Returns a stage that completes with the node once the system has joined a cluster and enough
-   * other nodes have been discovered. After a restart, a new call returns the new node.
+   * other nodes have been discovered. During and after a restart, a new call returns the new node.
+   * Does not block.
    *
    * @return a stage that fails with a {@link StartupException} if the node cannot start
    */
@@ -131,9 +132,8 @@ public final class Converge implements Extension {
   }
 
   private static CompletionStage<ConvergeNode> current(RunningNode node) {
-    // A restart blocks node(), and the caller may be an actor.
     return node instanceof RestartingNode restarting
-        ? CompletableFuture.supplyAsync(restarting::node)
+        ? restarting.started()
         : CompletableFuture.completedStage((ConvergeNode) node);
   }
 

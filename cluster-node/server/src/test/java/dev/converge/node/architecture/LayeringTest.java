@@ -12,17 +12,22 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.lang.ArchRule;
 import dev.converge.node.access.UserGroups;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.region.Region;
 import java.io.FileDescriptor;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.List;
 import java.util.Timer;
 import java.util.UUID;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -223,6 +228,24 @@ class LayeringTest {
         .orShould()
         .callMethod(LockSupport.class, "parkNanos", Object.class, long.class)
         .check(all);
+  }
+
+  @Test
+  void nothing_uses_the_common_pool() {
+    // These modules are not on this class path. The gate compiles them before it runs any test.
+    List<Path> others =
+        Stream.of("../kafka", "../spring-boot-starter", "../../crdt/pekko", "../../edge/android")
+            .map(module -> Path.of(module, "target/classes"))
+            .filter(Files::isDirectory)
+            .toList();
+    ArchRule rule =
+        classes()
+            .that()
+            .resideOutsideOfPackage("dev.converge.testsupport")
+            .should(new CommonPoolRule())
+            .allowEmptyShould(true);
+    rule.check(all);
+    rule.check(new ClassFileImporter().importPaths(others));
   }
 
   @Test

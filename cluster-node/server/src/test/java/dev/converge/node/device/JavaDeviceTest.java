@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("integration")
 @Tag("any-partitions")
+@Tag("blocked-common-pool")
 class JavaDeviceTest {
   private static OneGateway gateway;
 

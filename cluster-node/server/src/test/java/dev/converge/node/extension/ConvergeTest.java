@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Actor systems of a program's own, in one Pekko cluster, each with a node. */
 @Tag("integration")
+@Tag("blocked-common-pool")
 class ConvergeTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

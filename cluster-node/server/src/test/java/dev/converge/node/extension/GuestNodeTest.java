@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node in an application's actor system. */
 @Tag("integration")
+@Tag("blocked-common-pool")
 class GuestNodeTest {
   private static final String APPLICATION_CONF =
       """
@@ -105,6 +106,17 @@ class GuestNodeTest {
         .isNotSameAs(first.entities())
         .isSameAs(result(converge.started()).entities());
     assertThat(result(converge.started()).types()).anyMatch(type -> type.type() == Stock.TYPE);
+  }
+
+  @Test
+  void duringARestartTheStageOfTheNewNodeIsReturnedAtOnce() throws Exception {
+    Converge converge = Converge.start(system(nodeSettings()), node -> {});
+    ConvergeNode first = result(converge.started());
+
+    var during = first.terminated().thenApply(ended -> converge.started().toCompletableFuture());
+    first.over().toCompletableFuture().complete(null);
+
+    assertThat(result(result(during))).isNotSameAs(first).isSameAs(result(converge.started()));
   }
 
   @Test

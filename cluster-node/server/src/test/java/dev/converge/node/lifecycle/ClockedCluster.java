@@ -17,6 +17,7 @@ import dev.converge.node.ConvergeNode;
 import dev.converge.node.ListPages;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.backup.BackupContents;
+import dev.converge.node.cluster.HttpCalls;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig;
@@ -373,7 +374,7 @@ public final class ClockedCluster implements AutoCloseable {
   HttpResponse<byte[]> getAs(String user, int node, String path) {
     HttpRequest request =
         withContext(requestAs(user, node, path), acknowledged.text()).timeout(LIMIT).build();
-    return HTTP.sendAsync(request, BodyHandlers.ofByteArray()).join();
+    return HttpCalls.send(HTTP, request, BodyHandlers.ofByteArray()).join();
   }
 
   Response getWithoutContextAs(String user, int node, String path) {
@@ -387,7 +388,8 @@ public final class ClockedCluster implements AutoCloseable {
   /** Opens a stream of Server-Sent Events, and returns the data of the first as the body. */
   Response firstEventAs(String user, int node, String path) {
     HttpRequest request = requestAs(user, node, path).timeout(LIMIT).build();
-    HttpResponse<Stream<String>> response = HTTP.sendAsync(request, BodyHandlers.ofLines()).join();
+    HttpResponse<Stream<String>> response =
+        HttpCalls.send(HTTP, request, BodyHandlers.ofLines()).join();
     try (Stream<String> lines = response.body()) {
       String data = lines.filter(line -> line.startsWith("data:")).findFirst().orElse("data:{}");
       byte[] body = data.substring("data:".length()).getBytes(StandardCharsets.UTF_8);
@@ -433,7 +435,8 @@ public final class ClockedCluster implements AutoCloseable {
   }
 
   public String metrics(int node) {
-    return HTTP.sendAsync(request(node, "/metrics").timeout(LIMIT).build(), BodyHandlers.ofString())
+    return HttpCalls.send(
+            HTTP, request(node, "/metrics").timeout(LIMIT).build(), BodyHandlers.ofString())
         .join()
         .body();
   }
@@ -620,7 +623,7 @@ public final class ClockedCluster implements AutoCloseable {
   public boolean isCompacted(int node, String entity) {
     JsonNode version = read(node, entity).expect(200).body().path("version");
     HttpRequest export = request(node, "/v1/entities/" + entity + "/export").build();
-    HttpResponse<String> response = HTTP.sendAsync(export, BodyHandlers.ofString()).join();
+    HttpResponse<String> response = HttpCalls.send(HTTP, export, BodyHandlers.ofString()).join();
     assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     long rows = response.body().lines().filter(line -> line.contains("\"dot\"")).count();
     return rows < version.valueStream().mapToLong(JsonNode::asLong).sum();

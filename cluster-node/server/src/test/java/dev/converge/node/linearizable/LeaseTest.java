@@ -5,9 +5,9 @@ import static dev.converge.node.testing.Waits.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.typesafe.config.ConfigFactory;
 import dev.converge.client.Command;
 import dev.converge.client.ConvergeClient;
+import dev.converge.client.Entity;
 import dev.converge.client.HeldLease;
 import dev.converge.client.Read;
 import dev.converge.node.entity.LeaseType;
@@ -16,8 +16,6 @@ import dev.converge.node.testkit.ClusterTestKit;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.RunOptions;
 import java.math.BigDecimal;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +32,8 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.cluster.typed.SingletonActor;
+import org.apache.pekko.coordination.lease.javadsl.Lease;
+import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The built-in type {@code lease} and its clients. */
 @Tag("integration")
 @Tag("any-partitions")
+@Tag("blocked-common-pool")
 class LeaseTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final RunOptions PATIENT = RunOptions.DEFAULT.withLimit(Waits.LIMIT);
@@ -150,14 +151,87 @@ class LeaseTest {
   }
 
   @Test
-  void closingTheClientIsALoss() {
+  void closingTheClientIsALossAfterWhichTheJobHasAFifthOfTheDurationToStop() {
     CompletableFuture<Throwable> loss = new CompletableFuture<>();
     HeldLease held;
-    try (var client = ConvergeClient.of(cluster.uri(3))) {
-      held = done(client.lease("closed", "ada", MINUTE).acquire(loss::complete)).orElseThrow();
+    long before = System.currentTimeMillis();
+    Duration fifth = Duration.ofHours(1);
+    try (var client = patient(3)) {
+      var lease = client.lease("closed", "ada", fifth.multipliedBy(5));
+      held = done(lease.acquire(loss::complete)).orElseThrow();
     }
     assertThat(held.isHeld()).isFalse();
-    assertThat(done(loss)).hasMessageContaining("is closed");
+    assertThat(loss.resultNow()).hasMessageContaining("is closed");
+    assertThat(expiry("closed") - fifth.toMillis()).isBetween(before, System.currentTimeMillis());
+    assertThat(acquire(second, "closed", "bob")).isEmpty();
+  }
+
+  @Test
+  void closingTheClientDoesNotAbortARelease() {
+    try (var client = patient(3)) {
+      acquire(client, "released", "ada").orElseThrow().release();
+    }
+    done(acquire(second, "released", "bob").orElseThrow().release());
+  }
+
+  private static ConvergeClient patient(int node) {
+    return ConvergeClient.builder()
+        .nodes(List.of(cluster.uri(node)))
+        .attemptTimeout(Waits.LIMIT)
+        .build();
+  }
+
+  @Test
+  void aStateSaysWhetherItIsHeldAndAStreamSendsItsExpiry() {
+    var leases = second.entities("lease");
+    Queue<Boolean> seen = new ConcurrentLinkedQueue<>();
+    leases.watch("followed", lease -> seen.add(isHeld(lease)));
+    await("the free lease").until(() -> !seen.isEmpty());
+
+    Command acquire = Command.of("acquire").with("owner", "ada").with("durationMillis", 3_600_000);
+    Entity granted = done(leases.run("followed", acquire));
+    assertThat(isHeld(granted)).isTrue();
+    await("the holder").until(() -> seen.contains(true));
+    long token = granted.state().path("token").asLong();
+    done(
+        leases.run(
+            "followed", Command.of("shorten").with("token", token).with("remainingMillis", 1_500)));
+
+    await("the expiry").until(() -> !List.copyOf(seen).getLast());
+    Entity expired = done(leases.get("followed"));
+    assertThat(isHeld(expired)).isFalse();
+    assertThat(expired.state().path("owner").asText()).isEqualTo("ada");
+  }
+
+  private static boolean isHeld(Entity lease) {
+    return lease.state().required("held").booleanValue();
+  }
+
+  @Test
+  void pekkosReleaseFreesAnUndecidedAcquisitionOrFails() throws Exception {
+    done(acquire(first, "undecided", "ada").orElseThrow().release());
+    String settings =
+        """
+        converge-lease { nodes = ["%s"], heartbeat-timeout = 1h, lease-operation-timeout = 2s }
+        pekko.actor.provider = local
+        """
+            .formatted(cluster.uri(1));
+    ActorSystem<Void> system =
+        ActorSystem.create(Behaviors.empty(), "shop", LeaseUsers.config(settings));
+    try {
+      Lease lease = LeaseProvider.get(system).getLease("undecided", "converge-lease", "ada");
+      cluster.partition(1);
+      assertThatThrownBy(() -> done(lease.acquire())).hasMessageContaining("unknown");
+      assertThatThrownBy(() -> done(lease.release())).hasMessageContaining("unknown");
+      cluster.heal();
+      assertThat(expiry("undecided")).isPositive();
+
+      await("the release").ignoreExceptions().until(() -> done(lease.release()));
+      done(acquire(second, "undecided", "bob").orElseThrow().release());
+    } finally {
+      system.terminate();
+      done(system.getWhenTerminated());
+    }
   }
 
   @Test
@@ -184,6 +258,7 @@ class LeaseTest {
     "acquire, durationMillis, 1e19, must be at most",
     "renew, token, 7, 422 lost: ",
     "release, token, 7, 422 lost: ",
+    "shorten, token, 7, remainingMillis",
     "renew, token, 0, 400"
   })
   void aBadCommandIsRefused(String name, String field, String value, String message) {
@@ -245,22 +320,13 @@ class LeaseTest {
   /** Starts a cluster of one node, with the configuration from the manual. */
   private static ActorSystem<String> withSingleton(String side, Queue<String> log)
       throws Exception {
-    String page = Files.readString(Path.of("../../docs/leases.md"));
-    int start = page.indexOf("```hocon") + "```hocon".length();
-    String own =
-        """
-        converge-lease { nodes = ["%s"], heartbeat-timeout = 8s, heartbeat-interval = 2s }
-        pekko.cluster.singleton.lease-retry-interval = 200ms
-        pekko.actor.provider = cluster
-        pekko.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
-        pekko.cluster.jmx.enabled = off
-        """
-            .formatted(cluster.uri(1));
     var config =
-        ConfigFactory.parseString(own)
-            .withFallback(
-                ConfigFactory.parseString(page.substring(start, page.indexOf("```", start))))
-            .withFallback(ConfigFactory.defaultReference());
+        LeaseUsers.config(
+            """
+            converge-lease { nodes = ["%s"], heartbeat-timeout = 8s, heartbeat-interval = 2s }
+            pekko.cluster.singleton.lease-retry-interval = 200ms
+            """
+                .formatted(cluster.uri(1)));
     ActorSystem<String> system = ActorSystem.create(Behaviors.empty(), "shop", config);
     Cluster.get(system).manager().tell(Join.create(Cluster.get(system).selfMember().address()));
     Behavior<String> billing =

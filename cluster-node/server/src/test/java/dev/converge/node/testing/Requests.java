@@ -4,6 +4,7 @@ import static dev.converge.node.testing.Waits.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.cluster.HttpCalls;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.json.Json;
 import java.io.IOException;
@@ -92,7 +93,8 @@ public final class Requests {
 
   /** Returns the {@code Converge-Run} of the process at a URL. */
   public static String runOf(URI node) {
-    return HTTP.sendAsync(
+    return HttpCalls.send(
+            HTTP,
             HttpRequest.newBuilder(node.resolve("/health/live")).timeout(LIMIT).build(),
             BodyHandlers.discarding())
         .join()

@@ -25,7 +25,8 @@ class SubscriptionsTest {
               while (!over.get()) {
                 subscriptions.toKey("k", key -> Optional.empty(), change -> {}).close();
               }
-            });
+            },
+            task -> new Thread(task).start());
     int deaf = 0;
     for (int i = 0; i < ROUNDS; i++) {
       AtomicInteger heard = new AtomicInteger();

@@ -70,6 +70,16 @@ public final class LeaseType
   public record Release(@JsonProperty("token") long token) implements Command {}
 
   /**
+   * Lets a lease expire sooner, unless it has a new holder. It is for a holder that will not be
+   * able to release the lease once its job has stopped.
+   *
+   * @param remainingMillis the longest time until the expiry
+   */
+  public record Shorten(
+      @JsonProperty("token") long token, @JsonProperty("remainingMillis") long remainingMillis)
+      implements Command {}
+
+  /**
    * A lease, and the event that leads to it.
    *
    * @param owner the latest holder, also after the expiry; null once it has released the lease
@@ -80,7 +90,12 @@ public final class LeaseType
       @JsonProperty("owner") @Nullable String owner,
       @JsonProperty("token") long token,
       @JsonProperty("durationMillis") long durationMillis,
-      @JsonProperty("expiresAt") long expiresAt) {}
+      @JsonProperty("expiresAt") long expiresAt) {
+    /** Returns whether the lease is held at a time, in milliseconds since 1970. */
+    public boolean isHeldAt(long millis) {
+      return owner != null && millis < expiresAt;
+    }
+  }
 
   private static final class Lease extends ReplicatedEntity<Command, State, State> {
     @Override
@@ -105,15 +120,27 @@ public final class LeaseType
       if (command instanceof Acquire acquire) {
         return acquire(state, acquire, node.now());
       }
-      long token = command instanceof Renew renew ? renew.token() : ((Release) command).token();
+      long token =
+          command instanceof Renew renew
+              ? renew.token()
+              : command instanceof Shorten shorten ? shorten.token() : ((Release) command).token();
       if (token != state.token() || (state.owner() == null && command instanceof Renew)) {
         return Effect.refuse(
             LOST, "lost: the lease is no longer held with token " + token + "; acquire it again");
       } else if (command instanceof Release) {
         return state.owner() == null ? Effect.none() : Effect.persist(free(token));
+      } else if (command instanceof Shorten shorten) {
+        return shorten(state, Math.max(0, shorten.remainingMillis()), node.now().latest());
       }
       long expiresAt = Math.max(state.expiresAt(), node.now().latest() + state.durationMillis());
       return Effect.persist(new State(state.owner(), token, state.durationMillis(), expiresAt));
+    }
+
+    private static Effect<State> shorten(State state, long millis, long now) {
+      return state.expiresAt() - now <= millis
+          ? Effect.none()
+          : Effect.persist(
+              new State(state.owner(), state.token(), state.durationMillis(), now + millis));
     }
 
     private static Effect<State> acquire(State state, Acquire acquire, AuthorOnNode.Now now) {
@@ -123,7 +150,7 @@ public final class LeaseType
       } else if (millis < MIN_MILLIS || millis > MAX_MILLIS) {
         return Effect.refuse(
             "the duration of a lease must be from " + MIN_MILLIS + " to " + MAX_MILLIS + " ms");
-      } else if (state.owner() != null && now.earliest() < state.expiresAt()) {
+      } else if (state.isHeldAt(now.earliest())) {
         return Effect.refuse(
             HELD,
             "held: the lease expires in "
@@ -185,6 +212,7 @@ public final class LeaseType
       case "acquire" -> new Acquire(fields.nonEmptyText("owner"), number(fields, "durationMillis"));
       case "renew" -> new Renew(number(fields, "token"));
       case "release" -> new Release(number(fields, "token"));
+      case "shorten" -> new Shorten(number(fields, "token"), number(fields, "remainingMillis"));
       default -> throw HostedType.unknownCommand("lease", name, String.join(", ", commands()));
     };
   }
@@ -199,7 +227,7 @@ public final class LeaseType
 
   @Override
   public List<String> commands() {
-    return List.of("acquire", "renew", "release");
+    return List.of("acquire", "renew", "release", "shorten");
   }
 
   @Override
@@ -208,6 +236,7 @@ public final class LeaseType
         Schemas.object(
             Map.of(
                 "owner", Schemas.text(),
+                "held", Schemas.flag(),
                 "token", Schemas.integer(),
                 "durationMillis", Schemas.integer(),
                 "expiresAt", Schemas.integer()));

@@ -1,6 +1,7 @@
 package dev.converge.pekko.connection;
 
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.threads.ScalaStages;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelFuture;
@@ -136,7 +137,8 @@ final class Sockets {
 
   /** Uses Pekko's resolver and its settings. Netty's would block the thread's other sockets. */
   private CompletionStage<InetAddress> resolve(String host) {
-    return Patterns.ask(Dns.get(system).manager(), DnsProtocol.resolve(host), settings.silence())
+    return ScalaStages.plain(
+            Patterns.ask(Dns.get(system).manager(), DnsProtocol.resolve(host), settings.silence()))
         .handle(
             (answer, error) -> {
               try {

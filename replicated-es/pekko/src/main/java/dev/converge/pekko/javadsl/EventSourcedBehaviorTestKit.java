@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.Folded;
+import dev.converge.pekko.threads.ScalaStages;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -141,9 +142,12 @@ public final class EventSourcedBehaviorTestKit<C, E, S> {
   public <R> CommandResultWithReply<C, E, S, R> runCommand(Function<ActorRef<R>, C> command) {
     CompletableFuture<ActorRef<R>> replyTo = new CompletableFuture<>();
     CompletableFuture<R> reply =
-        AskPattern.<Boolean, R>ask(
-                system.ignoreRef(), replyTo::complete, timeout.multipliedBy(2), system.scheduler())
-            .toCompletableFuture();
+        ScalaStages.plain(
+            AskPattern.<Boolean, R>ask(
+                system.ignoreRef(),
+                replyTo::complete,
+                timeout.multipliedBy(2),
+                system.scheduler()));
     return new CommandResultWithReply<>(run(command.apply(replyTo.join()), reply), reply);
   }
 

@@ -5,6 +5,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.OrderedRef;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.threads.ScalaStages;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -102,23 +103,22 @@ public final class ReplicatedEntityRef<C> implements RecipientRef<C>, InternalRe
   private <R> CompletionStage<R> start(Function<ActorRef<R>, C> command, Duration timeout) {
     CompletableFuture<R> result = new CompletableFuture<>();
     // Pekko creates the temporary reference; the command bypasses a mailbox.
-    AskPattern.<Done, R>ask(
-            system.ignoreRef(),
-            replyTo -> {
-              send(command.apply(replyTo))
-                  .whenComplete(
-                      (done, error) -> {
-                        if (error != null) {
-                          result.completeExceptionally(Failures.cause(error));
-                        }
-                      });
-              return Done.getInstance();
-            },
-            timeout,
-            system.scheduler())
-        // Scala's stages run whenComplete asynchronously, which on two cores starts a thread each
-        // time.
-        .whenCompleteAsync(
+    ScalaStages.plain(
+            AskPattern.<Done, R>ask(
+                system.ignoreRef(),
+                replyTo -> {
+                  send(command.apply(replyTo))
+                      .whenComplete(
+                          (done, error) -> {
+                            if (error != null) {
+                              result.completeExceptionally(Failures.cause(error));
+                            }
+                          });
+                  return Done.getInstance();
+                },
+                timeout,
+                system.scheduler()))
+        .whenComplete(
             (reply, error) -> {
               if (error == null) {
                 result.complete(reply);
@@ -127,8 +127,7 @@ public final class ReplicatedEntityRef<C> implements RecipientRef<C>, InternalRe
               } else if (!result.isDone()) {
                 result.completeExceptionally(timedOut(timeout));
               }
-            },
-            Runnable::run);
+            });
     return result;
   }
 

@@ -1,5 +1,6 @@
 package dev.converge.pekko.threads;
 
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
@@ -9,6 +10,12 @@ import java.util.concurrent.TimeUnit;
 
 /** Threads that do not keep a process alive. */
 public final class Daemon {
+  /**
+   * The threads for work that belongs to no pool of a node. They start on demand, so unlike the
+   * JDK's common pool, the application cannot fill them.
+   */
+  public static final Executor SHARED = onDemand("converge-shared");
+
   private Daemon() {}
 
   /** Returns a thread that is not started yet. */

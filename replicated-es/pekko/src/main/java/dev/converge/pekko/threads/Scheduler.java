@@ -47,9 +47,9 @@ public interface Scheduler extends Executor {
     return task -> later(delay, task);
   }
 
-  /** Returns a scheduler on the system's clock for the default executor of the JDK's futures. */
+  /** Returns a scheduler on the system's clock for rare tasks, whose threads start on demand. */
   static Scheduler common() {
-    return on(new CompletableFuture<Void>().defaultExecutor());
+    return on(Daemon.SHARED);
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.converge.node.http.admin;
 
+import dev.converge.node.cluster.HttpCalls;
 import dev.converge.node.cluster.PeerHttp;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -14,6 +15,7 @@ import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.message.MediaTypes;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.threads.ScalaStages;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -112,9 +114,7 @@ final class RelayRoutes {
         .token(call.request())
         .filter(token -> token.matches("[!-~]+")) // The client would quote any other in its error.
         .ifPresent(it -> request.header("Authorization", "Bearer " + it));
-    return http.get()
-        .client()
-        .sendAsync(request.build(), BodyHandlers.ofPublisher())
+    return HttpCalls.send(http.get().client(), request.build(), BodyHandlers.ofPublisher())
         .thenCompose(this::read)
         .exceptionally(
             error -> {
@@ -189,13 +189,13 @@ final class RelayRoutes {
       java.net.http.HttpResponse<Flow.Publisher<List<ByteBuffer>>> upstream) {
     HttpResponse response = HttpResponse.create().withStatus(upstream.statusCode());
     String type = response.status() / 100 == 2 ? MediaTypes.JSON : MediaTypes.PROBLEM_JSON;
-    return JavaFlowSupport.Source.fromPublisher(upstream.body())
-        .mapConcat(buffers -> buffers)
-        .map(ByteString::fromByteBuffer)
-        .limitWeighted(MAX_RESPONSE_BYTES, part -> (long) part.size())
-        .completionTimeout(RESPONSE_TIMEOUT)
-        .runFold(ByteString.emptyByteString(), ByteString::concat, system)
-        .thenApplyAsync(
-            body -> response.withBody(type, body.toArrayUnsafe()), system.executionContext());
+    return ScalaStages.plain(
+            JavaFlowSupport.Source.fromPublisher(upstream.body())
+                .mapConcat(buffers -> buffers)
+                .map(ByteString::fromByteBuffer)
+                .limitWeighted(MAX_RESPONSE_BYTES, part -> (long) part.size())
+                .completionTimeout(RESPONSE_TIMEOUT)
+                .runFold(ByteString.emptyByteString(), ByteString::concat, system))
+        .thenApply(body -> response.withBody(type, body.toArrayUnsafe()));
   }
 }

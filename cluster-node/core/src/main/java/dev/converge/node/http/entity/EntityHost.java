@@ -40,6 +40,9 @@ public interface EntityHost extends EntitySource {
     return token;
   }
 
+  /** Returns the time of this node, by which it shows whether a lease is held. */
+  long trustedMillis();
+
   /** Returns the partitions' layout. */
   default PartitionLayout layout() {
     return PartitionLayout.SINGLE;
@@ -105,6 +108,11 @@ public interface EntityHost extends EntitySource {
       public CompletionStage<Void> awaitSession(
           SessionToken token, String prefix, @Nullable Duration limit) {
         return entities.awaitSession(token, prefix, limit);
+      }
+
+      @Override
+      public long trustedMillis() {
+        return entities.clock().trustedMillis();
       }
 
       @Override

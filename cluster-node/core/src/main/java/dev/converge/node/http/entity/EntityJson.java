@@ -16,6 +16,7 @@ import dev.converge.engine.fold.HistoryPage;
 import dev.converge.engine.fold.Judged;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.entity.LeaseType;
 import dev.converge.node.history.Author;
 import dev.converge.node.http.DocumentId;
 import dev.converge.node.http.EventStream;
@@ -31,6 +32,7 @@ import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.wire.BatchMark;
 import dev.converge.pekko.wire.PublicIncarnations;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -40,16 +42,20 @@ public final class EntityJson {
 
   private final UnaryOperator<SessionToken> shorten;
 
+  private final @Nullable LongSupplier clock;
+
   public EntityJson(EntityHost entities) {
-    this(entities.names(), entities::shorten);
+    this(entities.names(), entities::shorten, entities::trustedMillis);
   }
 
   /** Creates a renderer for results without context tokens, or for devices, which compare them. */
   public EntityJson(ReplicaNames names) {
-    this(names, UnaryOperator.identity());
+    this(names, UnaryOperator.identity(), null);
   }
 
-  private EntityJson(ReplicaNames names, UnaryOperator<SessionToken> shorten) {
+  private EntityJson(
+      ReplicaNames names, UnaryOperator<SessionToken> shorten, @Nullable LongSupplier clock) {
+    this.clock = clock;
     this.shorten = shorten;
     this.names = names;
   }
@@ -61,6 +67,9 @@ public final class EntityJson {
     } catch (UserCodeException e) {
       // The response is rendered after the commit, so the client must not repeat the command.
       throw answer.written().isEmpty() ? e : Problem.of(e).with("stands", BooleanNode.TRUE);
+    }
+    if (answer.state() instanceof LeaseType.State lease && clock != null) {
+      ((ObjectNode) state).put("held", lease.isHeldAt(clock.getAsLong()));
     }
     ObjectNode node = Json.object().put("id", answer.id()).put("type", type.type().name());
     node.set("state", state);

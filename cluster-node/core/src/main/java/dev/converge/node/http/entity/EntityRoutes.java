@@ -272,7 +272,9 @@ public final class EntityRoutes {
         here ->
             EventStream.of(
                 call,
-                JavaFlowSupport.Source.fromPublisher(rules.changes(call.who(), type.type(), ref))
+                JavaFlowSupport.Source.fromPublisher(
+                        LeaseExpiries.addTo(
+                            rules.changes(call.who(), type.type(), ref), type, entities))
                     .map(answer -> () -> json.streamed(type, answer))));
   }
 

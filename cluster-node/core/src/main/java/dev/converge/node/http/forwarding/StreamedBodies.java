@@ -9,6 +9,7 @@ import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.remote.Empty;
 import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.Wire;
+import dev.converge.pekko.threads.ScalaStages;
 import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
 import java.util.Collections;
@@ -99,8 +100,7 @@ public final class StreamedBodies {
 
   private CompletionStage<byte[]> pull(
       String id, SinkQueueWithCancel<ByteString> pieces, String caller) {
-    return pieces
-        .pull()
+    return ScalaStages.plain(pieces.pull())
         .thenApply(
             next -> {
               byte[] piece = next.orElse(ByteString.emptyByteString()).toArrayUnsafe();

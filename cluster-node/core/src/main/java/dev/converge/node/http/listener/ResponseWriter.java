@@ -5,6 +5,7 @@ import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.message.MediaTypes;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.threads.ScalaStages;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -147,9 +148,8 @@ final class ResponseWriter {
     }
     ChannelFutureListener stop = closed -> running.first().shutdown();
     to.channel().closeFuture().addListener(stop);
-    running
-        .second()
-        .whenCompleteAsync(
+    ScalaStages.plain(running.second())
+        .whenComplete(
             (done, error) -> {
               to.channel().closeFuture().removeListener(stop);
               if (error != null) {
@@ -159,8 +159,7 @@ final class ResponseWriter {
               } else {
                 to.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT, sent);
               }
-            },
-            Runnable::run);
+            });
   }
 
   private static CompletionStage<Boolean> write(

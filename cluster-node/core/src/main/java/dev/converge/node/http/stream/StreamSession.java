@@ -13,6 +13,7 @@ import dev.converge.node.http.Problem;
 import dev.converge.node.http.auth.ScopeCheck;
 import dev.converge.node.http.entity.EntityHost;
 import dev.converge.node.http.entity.EntityJson;
+import dev.converge.node.http.entity.LeaseExpiries;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.http.store.StoreChanges;
 import dev.converge.node.json.BadInputException;
@@ -294,8 +295,8 @@ final class StreamSession {
 
   private <C, E, S> Runnable entity(ClientSubscription of, HostedType<C, E, S> type, String id) {
     Upstream upstream = new Upstream();
-    rules
-        .changes(who, type.type(), entities.get(type.type(), id))
+    LeaseExpiries.addTo(
+            rules.changes(who, type.type(), entities.get(type.type(), id)), type, entities)
         .subscribe(
             new Flow.Subscriber<>() {
               @Override

@@ -10,6 +10,7 @@ import dev.converge.node.entity.KeyedJson;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityTestKit;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -20,8 +21,10 @@ class PageBudgetTest {
     PageBudget budget = new PageBudget();
     JsonNode third = TextNode.valueOf("x".repeat((int) (PageBudget.MAX_CHARS / 3)));
 
-    assertThat(IntStream.range(0, 100).parallel().filter(i -> budget.admit(third)).count())
-        .isEqualTo(3);
+    IntStream admitted = IntStream.range(0, 100).parallel().filter(i -> budget.admit(third));
+    try (ForkJoinPool callers = new ForkJoinPool(4)) {
+      assertThat(callers.submit(admitted::count).join()).isEqualTo(3);
+    }
     assertThat(budget.isSpent()).isTrue();
   }
 

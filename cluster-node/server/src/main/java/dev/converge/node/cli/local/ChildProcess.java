@@ -10,6 +10,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.IntConsumer;
 import java.util.regex.Pattern;
 
@@ -38,15 +40,26 @@ final class ChildProcess {
       throws IOException {
     ChildProcess child = new ChildProcess(builder.start(), name, log);
     child.reader.start();
-    child
-        .process
-        .onExit()
+    exitCode(child.process)
         .thenAccept(
-            ended -> {
+            code -> {
               child.awaitOutput();
-              onExit.accept(ended.exitValue());
+              onExit.accept(code);
             });
     return child;
+  }
+
+  /** Works like {@link Process#onExit}, which needs the common pool. */
+  static CompletableFuture<Integer> exitCode(Process process) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return process.waitFor();
+          } catch (InterruptedException e) {
+            throw new CompletionException(e);
+          }
+        },
+        Daemon.SHARED);
   }
 
   private void readAll() {

@@ -147,7 +147,7 @@ public final class LocalBroker implements AutoCloseable {
   public void close() {
     // The shutdown hook closes it again, when its process id may belong to another process.
     if (process.isAlive()) {
-      process.destroyForcibly().onExit().join();
+      ChildProcess.exitCode(process.destroyForcibly()).join();
     }
   }
 }

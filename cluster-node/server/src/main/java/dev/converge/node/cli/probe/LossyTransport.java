@@ -2,9 +2,9 @@ package dev.converge.node.cli.probe;
 
 import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.pekko.threads.Daemon;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
@@ -62,7 +62,7 @@ final class LossyTransport implements Transport {
     Listener listener = listeners.get(link);
     if (listener != null && isLost.getAsBoolean()) {
       // Not on this thread, which is in the middle of a step of the device.
-      CompletableFuture.runAsync(() -> listener.lost(link, WHY, 0));
+      Daemon.SHARED.execute(() -> listener.lost(link, WHY, 0));
     } else {
       inner.send(link, message);
     }

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /** The relay in front of a peer that writes down what it is asked. */
 @Tag(DescribedResponses.STUBS)
+@Tag("blocked-common-pool")
 class RelayRoutesTest {
   private final Router router = new Router();
   private final Requests requests = new Requests(router);

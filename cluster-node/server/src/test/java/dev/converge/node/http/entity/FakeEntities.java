@@ -65,6 +65,11 @@ public final class FakeEntities implements EntityHost {
   }
 
   @Override
+  public long trustedMillis() {
+    return System.currentTimeMillis();
+  }
+
+  @Override
   public ReplicaNames names() {
     return new ReplicaNames(List.of(R1, R2, R2_AGAIN));
   }

@@ -4,6 +4,7 @@ import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.node.store.bucket.Buckets;
+import dev.converge.pekko.threads.Daemon;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
@@ -12,7 +13,7 @@ import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -25,6 +26,11 @@ public final class StoreReader {
    * itself.
    */
   private static final int LOADING_BYTES = 16 << 20;
+
+  /** With the reading thread, one for each processor. */
+  private static final Executor LOADERS =
+      Daemon.pool(
+          "converge-store-load", Math.max(1, Runtime.getRuntime().availableProcessors() - 1));
 
   private final Semaphore loadingBytes = new Semaphore(LOADING_BYTES);
   private final long knownTo;
@@ -126,7 +132,7 @@ public final class StoreReader {
     int bytes = parts.stream().mapToInt(row -> row.body().size()).sum();
     if (loadingBytes.tryAcquire(bytes)) {
       joining.add(
-          CompletableFuture.runAsync(() -> join(parts), ForkJoinPool.commonPool())
+          CompletableFuture.runAsync(() -> join(parts), LOADERS)
               .whenComplete((done, error) -> loadingBytes.release(bytes)));
     } else {
       join(parts);

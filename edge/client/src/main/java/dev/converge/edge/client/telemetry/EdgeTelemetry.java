@@ -216,7 +216,7 @@ public final class EdgeTelemetry implements AutoCloseable {
     }
     worker.execute(this::work);
     // Asynchronous, so that the caller's next stage cannot block the upload.
-    return done.thenRunAsync(() -> {});
+    return done.thenRunAsync(() -> {}, task -> daemon(task).start());
   }
 
   /** Returns the upload progress. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.concurrent.ForkJoinPool;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,11 @@ class DeviceHistoriesTest {
       return;
     }
     long first = 20_261_220_000_000L;
+    // The common pool is blocked in these tests.
+    new ForkJoinPool().submit(() -> playAll(first)).join();
+  }
+
+  private void playAll(long first) {
     LongStream.range(first, first + HISTORIES)
         .parallel()
         .forEach(
