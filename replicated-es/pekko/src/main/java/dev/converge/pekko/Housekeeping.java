@@ -7,7 +7,7 @@ import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.history.CompactionReport;
 import dev.converge.pekko.journal.history.JournalArchive;
-import dev.converge.pekko.replication.ClockVote;
+
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.threads.TaskGroup;
 import java.io.UncheckedIOException;
@@ -219,12 +219,9 @@ public final class Housekeeping implements AutoCloseable {
 
   /** Returns whether rows were removed. */
   private boolean compact() {
-    ClockVote vote = entities.clock().vote();
-    if (vote.isContested()) {
-      return false;
-    }
+    
     Frontier frontier = replication.replicas().frontier();
-    long keep = Math.max(0, entities.clock().limit().apply(vote.own()) - retention.toMillis());
+    long keep = Math.max(0, entities.clock().provenMillis() - retention.toMillis());
     Retention lets =
         new Retention(
             frontier.finalTime(),

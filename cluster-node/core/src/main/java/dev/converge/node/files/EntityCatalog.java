@@ -69,13 +69,10 @@ final class EntityCatalog implements Catalog {
   @Override
   public long finalMillis(EntityKey entity) {
     var partition = partitions.of(entity.id());
-    long millis = partition.completeMillis();
-    // Even a released member returns with its writes, and those would lose their files.
     // A fast clock can have moved the final time.
-    return partition.replicas().hasPendingTail()
-            || partition.entities().clock().vote().isContested()
-        ? 0
-        : millis;
+    long millis = Math.min(partition.completeMillis(), partition.entities().clock().provenMillis());
+    // Even a released member returns with its writes, and those would lose their files.
+    return partition.replicas().hasPendingTail() ? 0 : millis;
   }
 
   @Override

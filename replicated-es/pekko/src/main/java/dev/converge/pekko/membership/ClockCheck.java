@@ -106,7 +106,10 @@ final class ClockCheck {
       comparableFrom = now + context.settings.patience().toMillis();
       waitsUntil = comparableFrom + context.settings.patience().toMillis();
     }
-    jumpedAt = Math.abs(jump) > JUMP_MILLIS ? now : jumpedAt;
+    if (Math.abs(jump) > JUMP_MILLIS) {
+      jumpedAt = now;
+      context.link.changed(); // the peers' votes need the new time
+    }
     wallOffset = wall - now;
     Map<String, PeerClock> heard = context.link.clocks();
     heard.values().removeIf(peer -> now - peer.age() <= jumpedAt);

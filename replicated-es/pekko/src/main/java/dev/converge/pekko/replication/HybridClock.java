@@ -22,10 +22,15 @@ public interface HybridClock {
   void voteBy(Supplier<ClockVote> votes);
 
   /**
-   * Returns the wall clock's time, unless it is far ahead. A deletion also needs a {@link #vote}.
+   * Returns the wall clock's time, unless it is far ahead. 
    */
   default long trustedMillis() {
     return limit().apply(wallMillis().getAsLong());
+  }
+
+  /** Returns the trusted time as far as the clocks of a majority have reached it; 0 without one. */
+  default long provenMillis() {
+    return Math.max(0, Math.min(trustedMillis(), vote().earliest()));
   }
 
   /** Returns the present time for applications and devices, which no event here is later than. */
