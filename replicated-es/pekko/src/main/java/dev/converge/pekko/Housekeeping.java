@@ -7,7 +7,6 @@ import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.history.CompactionReport;
 import dev.converge.pekko.journal.history.JournalArchive;
-
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.threads.TaskGroup;
 import java.io.UncheckedIOException;
@@ -219,7 +218,7 @@ public final class Housekeeping implements AutoCloseable {
 
   /** Returns whether rows were removed. */
   private boolean compact() {
-    
+
     Frontier frontier = replication.replicas().frontier();
     long keep = Math.max(0, entities.clock().provenMillis() - retention.toMillis());
     Retention lets =

@@ -88,7 +88,8 @@ final class Tickets {
     wasEverIdle |= mayHaveExpired;
     String fields = (mayHaveExpired ? "'title':'used'," : "") + "'n':" + ++uses;
     lastUse = clock.wallMillis();
-    write(writer, "used", "{'command':'patch','fields':{" + fields + "}}").expect(200);
+    String command = mayHaveExpired ? "replace" : "patch";
+    write(writer, "used", "{'command':'" + command + "','fields':{" + fields + "}}").expect(200);
     cluster.replicate();
     for (int node : cluster.running()) {
       assertThat(state(node, "used"))

@@ -87,12 +87,13 @@ class WrongClockExpiryTest {
     writeNotes(0);
     cluster.settle();
     error.set(Duration.ofMinutes(20).toMillis());
-    operator.awaitAlarm(2, "timers-paused");
+    await("newer readings of both peers").until(() -> !status(2).contains("\"clockOff\":false"));
     cluster.stop(1);
     await("the loss of the peer")
         .until(() -> cluster.metrics(2).matches("(?s).*converge_peer_up\\{[^}]*node-2\"} 0.*"));
 
-    assertThat(operator.awaitAlarm(2, "timers-paused")).contains("ahead of");
+    assertThat(operator.awaitAlarm(2, "timers-paused"))
+        .contains("ahead of the clocks of node-1, node-2");
     assertThat(liveNotes(2)).isEqualTo(NOTES);
     error.set(0);
     cluster.start(right, 1);

@@ -21,9 +21,7 @@ public interface HybridClock {
   /** Sets the source of {@link #vote}, which any thread may call. */
   void voteBy(Supplier<ClockVote> votes);
 
-  /**
-   * Returns the wall clock's time, unless it is far ahead. 
-   */
+  /** Returns the wall clock's time, unless it is far ahead. */
   default long trustedMillis() {
     return limit().apply(wallMillis().getAsLong());
   }
