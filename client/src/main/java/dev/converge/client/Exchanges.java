@@ -9,7 +9,9 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -18,14 +20,24 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * application can fill. Thread-safe.
  */
 final class Exchanges {
-  private static final ThreadFactory VIRTUAL = Thread.ofVirtual().name("converge-client").factory();
+  static final int MAX_POOLED = 64;
+
+  /** A pooled thread costs less for each request, and virtual ones let thousands be in flight. */
+  private static final Executor POOLED_OR_VIRTUAL =
+      new ThreadPoolExecutor(
+          0,
+          MAX_POOLED,
+          1,
+          TimeUnit.MINUTES,
+          new SynchronousQueue<>(),
+          Thread.ofPlatform().name("converge-client").daemon().factory(),
+          (task, full) -> Thread.ofVirtual().name("converge-client").start(task));
 
   private final HttpClient http;
   private final Executor threads;
 
-  /** Creates exchanges on virtual threads, so that thousands can be in flight. */
   Exchanges(HttpClient http) {
-    this(http, task -> VIRTUAL.newThread(task).start());
+    this(http, POOLED_OR_VIRTUAL);
   }
 
   private Exchanges(HttpClient http, Executor threads) {

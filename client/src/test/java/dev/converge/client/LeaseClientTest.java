@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -77,6 +78,15 @@ class LeaseClientTest {
 
   @Test
   void aRenewalNeedsNoVirtualThreadAndRecognizesALossByItsCode() throws Exception {
+    // The application's calls take all pooled threads.
+    node.script =
+        (self, exchange) ->
+            (exchange.getRequestMethod().equals("GET") ? FakeNode.HANGS : GRANTS)
+                .answer(self, exchange);
+    for (int i = 0; i <= Exchanges.MAX_POOLED; i++) {
+      client.send("GET", "/v1/slow", null, BodyHandlers.discarding());
+      node.awaitAsked();
+    }
     CompletableFuture<Thread> reporter = new CompletableFuture<>();
     CompletableFuture<Throwable> loss = new CompletableFuture<>();
     hold(

@@ -26,6 +26,7 @@ import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.region.CallException;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.threads.ScalaStages;
 import io.opentelemetry.api.OpenTelemetry;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -167,7 +168,9 @@ class ForwardingTest {
     CompletableFuture<Boolean> released = new CompletableFuture<>();
     Source<ByteString, ?> endless =
         Source.repeat(PIECE)
-            .watchTermination((none, ended) -> ended.handle((done, e) -> released.complete(true)));
+            .watchTermination(
+                (none, ended) ->
+                    ScalaStages.plain(ended).handle((done, e) -> released.complete(true)));
     HttpResponse response =
         HttpResponse.create().withBody(Body.chunked(MediaTypes.OCTET_STREAM, endless));
     return new Download(
