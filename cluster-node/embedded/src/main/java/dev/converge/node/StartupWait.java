@@ -7,6 +7,7 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.connection.LayoutMismatch;
 import dev.converge.pekko.connection.PeerConnections;
+import dev.converge.pekko.membership.ReplicasSettings;
 import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +20,7 @@ import java.util.function.BooleanSupplier;
 /** Delays the start of a node for a few seconds, so that a started node accepts writes. */
 final class StartupWait {
   private static final Duration WRITE_GRACE = Duration.ofSeconds(4);
-  private static final Duration PEER_GRACE = Duration.ofSeconds(3);
+  private static final Duration PEER_GRACE = ReplicasSettings.DEFAULT.grace();
   private static final Duration JOIN_GRACE = Duration.ofSeconds(15);
   private static final Duration POLL = Duration.ofMillis(20);
 

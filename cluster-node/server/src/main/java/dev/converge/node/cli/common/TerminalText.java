@@ -2,10 +2,10 @@ package dev.converge.node.cli.common;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.json.Json;
+import dev.converge.pekko.platform.Printable;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.List;
 
 /** Renders users' data so that it cannot control a terminal or forge lines and columns. Pure. */
@@ -15,22 +15,9 @@ public final class TerminalText {
 
   private TerminalText() {}
 
-  /**
-   * Replaces the characters that terminals interpret with JSON escapes. In a line of JSON they
-   * occur only within strings, so its value does not change.
-   */
+  /** See {@link Printable#escape}. */
   public static String escape(String text) {
-    StringBuilder escaped = new StringBuilder(text.length());
-    for (int i = 0; i < text.length(); ) {
-      int c = text.codePointAt(i);
-      if (isUnsafe(c)) {
-        escaped.append('\\').append('u').append(HexFormat.of().toHexDigits((char) c));
-      } else {
-        escaped.appendCodePoint(c);
-      }
-      i += Character.charCount(c);
-    }
-    return escaped.toString();
+    return Printable.escape(text);
   }
 
   /** Returns a value as one line of JSON, with the numbers as a node writes them. */
@@ -50,19 +37,8 @@ public final class TerminalText {
             && !text.startsWith("\"")
             && !text.contains(GAP)
             && text.strip().equals(text)
-            && text.codePoints().noneMatch(TerminalText::isUnsafe);
+            && Printable.is(text);
     return isPlain ? text : json(Json.text(text));
-  }
-
-  /**
-   * Matches controls, line separators, bidirectional overrides and unpaired surrogates, all of
-   * which are single UTF-16 units. Joiners and direction marks are part of ordinary text.
-   */
-  private static boolean isUnsafe(int c) {
-    return Character.isISOControl(c)
-        || (c >= 0x2028 && c <= 0x202e)
-        || (c >= 0x2066 && c <= 0x2069)
-        || (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE);
   }
 
   /** Quotes a path for a shell if necessary. */
