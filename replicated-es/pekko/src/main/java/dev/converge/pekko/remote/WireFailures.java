@@ -12,6 +12,7 @@ import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.pekko.RefusalCodes;
 import dev.converge.pekko.RelayedFailures;
 import dev.converge.pekko.WriteOutcomeUnknownException;
 import dev.converge.pekko.feed.FeedGoneException;
@@ -59,7 +60,8 @@ public final class WireFailures {
         && unknown.requestId().isPresent()) {
       writeAsCause(out, UNKNOWN, unknown.requestId().get().value());
       return;
-    } else if (error instanceof CommandRefusedException refusal) {
+    } else if (error instanceof CommandRefusedException refusal
+        && !refusal.code().equals(RefusalCodes.REFUSED)) {
       writeAsCause(out, CODE, refusal.code());
       return;
     }
