@@ -3,17 +3,17 @@ package dev.converge.node;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.pekko.logging.Loggers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The {@link ActorPlugin}s of a node or a worker, and their merged settings. */
 record ActorPlugins(List<ActorPlugin> all, Config settings) {
-  private static final Logger LOG = LoggerFactory.getLogger(PluginActors.class);
+  private static final Logger LOG = Loggers.of(PluginActors.class);
 
   static final ActorPlugins NONE = new ActorPlugins(List.of(), ConfigFactory.empty());
 

@@ -25,6 +25,7 @@ import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.javadsl.ReplicatedEntityRef;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.replication.MachineClock;
 import dev.converge.pekko.requests.NodeRequests;
@@ -46,7 +47,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A Converge node embedded in this JVM. It runs the replicated entities with their database, the
@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
  * join a Pekko cluster only for application actors; see {@link #startActors}. Thread-safe.
  */
 public final class ConvergeNode implements RunningNode, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
+  private static final Logger LOG = Loggers.of(ConvergeNode.class);
   private static final Duration READY_POLL = Duration.ofMillis(100);
 
   private static final Duration FAILURE_LIMIT = Duration.ofSeconds(60);

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +15,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks how long ago this node last had all that a majority had. A connection alone proves too
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * lags until it has caught up. Thread-safe.
  */
 final class LagWatch {
-  private static final Logger LOG = LoggerFactory.getLogger(LagWatch.class);
+  private static final Logger LOG = Loggers.of(LagWatch.class);
   static final Duration TICK = Duration.ofMillis(100);
   private static final Duration MAJORITY_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);

@@ -7,6 +7,7 @@ import dev.converge.pekko.Partitions;
 import dev.converge.pekko.ReplicaHome;
 import dev.converge.pekko.journal.FencedException;
 import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.threads.Failures;
@@ -29,7 +30,6 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The partitions that a node hosts: all of them, unless they are {@link WorkerPartitions}. One of
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * are taken in the order slot, listeners, this.
  */
 sealed class LocalPartitions implements Partitions permits WorkerPartitions {
-  private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
+  private static final Logger LOG = Loggers.of(ConvergeNode.class);
 
   /** Opening and closing mostly wait for the disk or the database server. */
   private static final int THREADS = 8;

@@ -2,20 +2,20 @@ package dev.converge.node;
 
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.ReplicaHome;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.threads.Backoff;
 import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The journal and the host that a partition has at present. Thread-safe; its lock is held while it
  * blocks on the database.
  */
 final class PartitionSlot {
-  private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
+  private static final Logger LOG = Loggers.of(ConvergeNode.class);
   private static final Backoff DELAY_MILLIS = new Backoff(100, 5_000);
 
   /** A host that ran for this long did not fail because of how it was opened. */

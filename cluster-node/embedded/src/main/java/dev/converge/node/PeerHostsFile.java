@@ -3,6 +3,7 @@ package dev.converge.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.node.security.AtomicFiles;
+import dev.converge.pekko.logging.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -10,14 +11,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the peers' IP addresses across a restart. In a rollout, the peers' names can still lead to
  * their old addresses, and so does this node's, so that neither side could call the other.
  */
 final class PeerHostsFile {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerHostsFile.class);
+  private static final Logger LOG = Loggers.of(PeerHostsFile.class);
   private static final String FORMAT_VERSION = "1 ";
 
   /** Names are right again by then, and a later copy of the directory must not call these hosts. */

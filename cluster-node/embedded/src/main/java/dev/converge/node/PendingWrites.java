@@ -3,6 +3,7 @@ package dev.converge.node;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.Partition;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.peer.PeerStatus;
 import java.time.Duration;
 import java.util.List;
@@ -13,14 +14,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Waits for peers to replicate a node's writes before it stops, because a write that no peer has
  * cannot be read until the node returns. Thread-safe.
  */
 final class PendingWrites {
-  private static final Logger LOG = LoggerFactory.getLogger(PendingWrites.class);
+  private static final Logger LOG = Loggers.of(PendingWrites.class);
   private static final Duration LIMIT = Duration.ofSeconds(5);
   private static final Duration POLL = Duration.ofMillis(20);
 

@@ -3,6 +3,7 @@ package dev.converge.node;
 import com.typesafe.config.Config;
 import dev.converge.node.actors.ActorCluster;
 import dev.converge.node.lifecycle.OptionalLibrary;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.requests.NodeRequests;
 import dev.converge.pekko.threads.Daemon;
 import dev.converge.pekko.threads.ThreadScheduler;
@@ -13,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A standalone node's member of the Pekko cluster, with the {@link ActorPlugin}s in it. It starts
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 final class PluginActors {
-  private static final Logger LOG = LoggerFactory.getLogger(PluginActors.class);
+  private static final Logger LOG = Loggers.of(PluginActors.class);
   private static final Duration POLL = Duration.ofMillis(500);
 
   /** The number of polls between two attempts to start. */

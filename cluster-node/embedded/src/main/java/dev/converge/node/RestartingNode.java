@@ -5,6 +5,7 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.RunningNode;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.store.binding.EntitiesBinding;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.replication.MachineClock;
 import dev.converge.pekko.threads.Daemon;
 import java.util.ArrayList;
@@ -15,14 +16,13 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A node that restarts automatically within its process when its incarnation ends or its database
  * is rolled back. If necessary, it rejoins as a new incarnation. Thread-safe.
  */
 public final class RestartingNode implements RunningNode, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(RestartingNode.class);
+  private static final Logger LOG = Loggers.of(RestartingNode.class);
 
   private final NodeSetup setup;
   private final CompletableFuture<Void> terminated = new CompletableFuture<>();

@@ -6,19 +6,19 @@ import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.JournalGroup;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The journal of the application's own persistent actors on a node with several partitions, any of
  * which can close. It is opened on first use, because few nodes need it. Thread-safe.
  */
 final class RootJournal implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
+  private static final Logger LOG = Loggers.of(ConvergeNode.class);
   private static final Duration RETRY = Duration.ofSeconds(5);
 
   private final NodeSetup setup;

@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import dev.converge.pekko.logging.Loggers;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -9,7 +10,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The running parts of a node, which stop in the reverse order of their start. Not thread-safe.
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StartedParts {
   public static final Duration STEP_LIMIT = Duration.ofSeconds(5);
-  private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
+  private static final Logger LOG = Loggers.of(ConvergeNode.class);
 
   private final String node;
   private final Deque<Part> parts = new ArrayDeque<>();

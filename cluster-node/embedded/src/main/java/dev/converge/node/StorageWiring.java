@@ -23,6 +23,7 @@ import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.journal.Servers;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
@@ -38,7 +39,6 @@ import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The journals of a node's partitions, and the threads and the actor system that use them. No
@@ -59,7 +59,7 @@ public record StorageWiring(
     ActorSystem<Void> system,
     Config clusterJournal,
     Optional<WorkerWiring> worker) {
-  private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
+  private static final Logger LOG = Loggers.of(ConvergeNode.class);
 
   /** Opens the journals of a node that hosts all its partitions. */
   static StorageWiring ofNode(

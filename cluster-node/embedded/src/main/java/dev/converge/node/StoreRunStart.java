@@ -5,20 +5,20 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import dev.converge.node.security.AtomicFiles;
 import dev.converge.node.storage.Incarnations;
 import dev.converge.pekko.NodeClock;
+import dev.converge.pekko.logging.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Chooses the number at which a process run of the store starts. Peers ignore a run that does not
  * follow the last one. The clock orders runs across lost disks, and a file across wrong clocks.
  */
 final class StoreRunStart {
-  private static final Logger LOG = LoggerFactory.getLogger(StoreRunStart.class);
+  private static final Logger LOG = Loggers.of(StoreRunStart.class);
   private static final String FORMAT_VERSION = "1 ";
 
   /** More sequence numbers than a run uses in one bucket. */

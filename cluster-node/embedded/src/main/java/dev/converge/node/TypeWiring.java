@@ -18,6 +18,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.StorableTypes;
 import dev.converge.pekko.entity.ActorLink;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
@@ -32,7 +33,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The entity types of a node, with their indexes.
@@ -49,7 +49,7 @@ public record TypeWiring(
     List<EntityType<?, ?, ?>> all,
     List<HostedType<?, ?, ?>> hosted,
     List<IndexDefinition> indexes) {
-  private static final Logger LOG = LoggerFactory.getLogger(TypeWiring.class);
+  private static final Logger LOG = Loggers.of(TypeWiring.class);
 
   /** Loads the types and validates what the configuration declares for them. */
   static TypeWiring start(

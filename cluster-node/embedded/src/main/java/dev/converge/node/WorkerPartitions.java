@@ -5,6 +5,7 @@ import dev.converge.node.region.Hosting;
 import dev.converge.node.region.PartitionLeases;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.ReplicaHome;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.region.Region;
@@ -17,14 +18,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The partitions that a worker hosts: those that are assigned to it, while their leases are valid.
  * Even a single partition closes and opens again. Thread-safe.
  */
 final class WorkerPartitions extends LocalPartitions {
-  private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
+  private static final Logger LOG = Loggers.of(ConvergeNode.class);
   private static final Duration LEASE_RETRY = Duration.ofMillis(250);
   private static final State ELSEWHERE = State.closed("this worker does not host it");
   private static final State LOST = State.closed("another worker or a move has taken its lease");

@@ -5,10 +5,10 @@ import com.typesafe.config.ConfigValueFactory;
 import dev.converge.node.health.Cause;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.RegionMember;
+import dev.converge.pekko.logging.Loggers;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A worker's member of its region's cluster.
@@ -22,7 +22,7 @@ record WorkerWiring(
     Config remoting,
     Config actorJournal,
     boolean runsPlugins) {
-  private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
+  private static final Logger LOG = Loggers.of(ConvergeNode.class);
 
   /** Joins the cluster, once all services are registered. Applications' plugins run in it. */
   void join(ConvergeNode node, ClassLoader loader, StartedParts parts) throws StartupException {

@@ -6,6 +6,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.FeedReaders;
 import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.FirstStates;
+import dev.converge.pekko.logging.Loggers;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -17,7 +18,6 @@ import org.apache.pekko.projection.javadsl.SourceProvider;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The feed of one entity type, as a source for Apache Pekko Projections. Without a stored offset it
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * @param <S> the state type
  */
 public final class ConvergeSource<E, S> extends SourceProvider<String, Change<E, S>> {
-  private static final Logger LOG = LoggerFactory.getLogger(ConvergeSource.class);
+  private static final Logger LOG = Loggers.of(ConvergeSource.class);
   private static final int PAGE = 1_000;
   private static final CompletionStage<Void> READY = CompletableFuture.allOf();
 

@@ -1,5 +1,6 @@
 package dev.converge.projection;
 
+import dev.converge.pekko.logging.Loggers;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -11,14 +12,13 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.projection.Projection;
 import org.apache.pekko.projection.ProjectionBehavior;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The actor that waits for a projection's tables and then runs it. It needs no stop protocol,
  * because a transaction that is still in flight is {@linkplain Fence fenced}.
  */
 final class Runner {
-  private static final Logger LOG = LoggerFactory.getLogger(Runner.class);
+  private static final Logger LOG = Loggers.of(Runner.class);
   private static final Duration RETRY = Duration.ofSeconds(3);
 
   private enum Step {

@@ -5,7 +5,7 @@ import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.testing.NodeFixture;
-import dev.converge.pekko.logging.Logs;
+import dev.converge.pekko.logging.Loggers;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,7 @@ class IdsInLogsTest {
 
   @Test
   void everyWayToLogEscapesArgumentsMessagesAndCauses() {
-    Logger logger = Logs.of(IdsInLogsTest.class);
+    Logger logger = Loggers.of(IdsInLogsTest.class);
     try (LogCapture log = new LogCapture()) {
       logger.warn("{} and {}", ID, 1);
       logger.warn("as a message: " + ID);

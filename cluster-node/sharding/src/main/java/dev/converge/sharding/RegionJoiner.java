@@ -5,6 +5,7 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.LeaseTable;
 import dev.converge.node.region.Leases;
 import dev.converge.node.region.RegionProvider;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.sql.SQLException;
@@ -18,14 +19,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a worker in its region's cluster: it registers, joins or founds the cluster, and starts a
  * new actor system when the last one has ended. Pekko alone removes other members. Thread-safe.
  */
 final class RegionJoiner {
-  private static final Logger LOG = LoggerFactory.getLogger(RegionJoiner.class);
+  private static final Logger LOG = Loggers.of(RegionJoiner.class);
   private static final String FOUNDING = "founding";
 
   /** The fact that lists the servers after the first which respond to a worker. */

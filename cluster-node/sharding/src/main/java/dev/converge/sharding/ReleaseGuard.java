@@ -1,5 +1,6 @@
 package dev.converge.sharding;
 
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.remote.WorkerProbes;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.AbstractActor;
@@ -10,14 +11,13 @@ import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this worker and those of 0.6.0 or older out of one cluster, because they cannot open a
  * partition that it has hosted. Whichever came last goes, as a rule before it gets a partition.
  */
 final class ReleaseGuard extends AbstractActor {
-  private static final Logger LOG = LoggerFactory.getLogger(ReleaseGuard.class);
+  private static final Logger LOG = Loggers.of(ReleaseGuard.class);
 
   private final Cluster cluster = Cluster.get(getContext().getSystem());
   private final CompletableFuture<String> refusal;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.node.region.Hosting;
 import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.region.Region.Handler;
 import dev.converge.pekko.region.Region.Hold;
@@ -24,14 +25,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the calls that reach this worker, and lets those in progress finish before it hands a
  * partition over. Thread-safe; nothing blocks.
  */
 final class Services {
-  private static final Logger LOG = LoggerFactory.getLogger(Services.class);
+  private static final Logger LOG = Loggers.of(Services.class);
   private static final Duration DRAIN_LIMIT = Duration.ofSeconds(2);
 
   private final Hosting hosting;

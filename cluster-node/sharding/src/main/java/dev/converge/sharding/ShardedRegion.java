@@ -6,6 +6,7 @@ import dev.converge.node.config.PekkoManifests;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.RegionMember;
 import dev.converge.node.region.RegionProvider;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.region.Region.Handler;
 import dev.converge.pekko.region.Region.Hold;
@@ -35,11 +36,10 @@ import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A worker's view of its region, assembled from the parts of this package. Thread-safe. */
 final class ShardedRegion implements RegionMember {
-  private static final Logger LOG = LoggerFactory.getLogger(ShardedRegion.class);
+  private static final Logger LOG = Loggers.of(ShardedRegion.class);
   private static final Duration TICK = Duration.ofMillis(250);
   private static final int TICKS_PER_SECOND = 4;
 

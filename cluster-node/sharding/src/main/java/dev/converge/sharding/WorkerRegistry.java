@@ -4,6 +4,7 @@ import dev.converge.node.region.LeaseTable;
 import dev.converge.node.region.ServerConnection;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.Servers;
+import dev.converge.pekko.logging.Loggers;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -13,14 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The table in which a region's workers find each other. Each renews its row, which expires like a
  * lease. Thread-safe; every method blocks on the database.
  */
 final class WorkerRegistry implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(WorkerRegistry.class);
+  private static final Logger LOG = Loggers.of(WorkerRegistry.class);
 
   // A crashed worker's successor has its address, and need not wait for the row to expire.
   private static final String RENEW =

@@ -1,6 +1,7 @@
 package dev.converge.sharding;
 
 import dev.converge.node.region.RegionMember;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.ScalaStages;
 import java.time.Duration;
 import java.util.List;
@@ -20,14 +21,13 @@ import org.apache.pekko.cluster.ddata.DistributedData;
 import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.pattern.Patterns;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One actor system of a worker, from its start until it leaves the cluster or is removed from it.
  * Thread-safe.
  */
 final class WorkerSystem {
-  private static final Logger LOG = LoggerFactory.getLogger(WorkerSystem.class);
+  private static final Logger LOG = Loggers.of(WorkerSystem.class);
 
   // Together below the default stop timeout. Partitions that remain are closed all the same.
   private static final Duration HANDOVER_LIMIT = Duration.ofSeconds(5);

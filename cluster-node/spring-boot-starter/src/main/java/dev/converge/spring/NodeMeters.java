@@ -1,5 +1,6 @@
 package dev.converge.spring;
 
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.ThreadScheduler;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
@@ -28,14 +29,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Mirrors a node's metrics in Micrometer. They are polled, as series come and go with peers and
  * routes. Those of the JVM are left to Boot. Thread-safe.
  */
 final class NodeMeters implements MeterBinder, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeMeters.class);
+  private static final Logger LOG = Loggers.of(NodeMeters.class);
   private static final Duration POLL = Duration.ofSeconds(5);
 
   private record Key(MeterRegistry registry, String name, Labels labels) {}

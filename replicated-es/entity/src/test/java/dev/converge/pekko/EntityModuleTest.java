@@ -27,6 +27,7 @@ class EntityModuleTest {
                 "java.nio..",
                 "java.security",
                 "java.time",
+                "java.time.format",
                 "org.jspecify.annotations",
                 "com.fasterxml.jackson..",
                 "dev.converge.crdt..",

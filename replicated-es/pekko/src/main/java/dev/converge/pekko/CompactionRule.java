@@ -5,6 +5,7 @@ import dev.converge.engine.frontier.Retention;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.history.SnapshotRule;
 import dev.converge.pekko.journal.history.StoredSnapshot;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.SnapshotHeader;
 import dev.converge.pekko.types.Keys;
@@ -15,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides, in one round of compaction, which snapshot may replace an entity's old events.
@@ -31,7 +31,7 @@ record CompactionRule(
     Set<String> lifetimes,
     Frontier frontier)
     implements SnapshotRule {
-  private static final Logger LOG = LoggerFactory.getLogger(CompactionRule.class);
+  private static final Logger LOG = Loggers.of(CompactionRule.class);
 
   /** No write needs the old events of an entity that ignores contexts, so it has no floor. */
   @Override

@@ -7,6 +7,7 @@ import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.history.CompactionReport;
 import dev.converge.pekko.journal.history.JournalArchive;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.threads.TaskGroup;
 import java.io.UncheckedIOException;
@@ -24,7 +25,6 @@ import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A node's periodic background work: journal compaction and state comparison with peers. It runs in
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 @Deprecated
 public final class Housekeeping implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
+  private static final Logger LOG = Loggers.of(Housekeeping.class);
   private static final Duration STEP = Duration.ofSeconds(5);
 
   /** The pause between steps while compaction works off a backlog. */

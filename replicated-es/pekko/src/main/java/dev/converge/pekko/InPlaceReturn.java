@@ -8,6 +8,7 @@ import dev.converge.pekko.journal.JournalConnections;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.TailRows;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.Handover;
 import dev.converge.pekko.membership.MembershipException;
 import dev.converge.pekko.membership.Tail;
@@ -17,7 +18,6 @@ import java.sql.SQLException;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 
@@ -35,7 +35,7 @@ import org.sqlite.SQLiteException;
  * saved tail, and begins again.
  */
 final class InPlaceReturn {
-  private static final Logger LOG = LoggerFactory.getLogger(InPlaceReturn.class);
+  private static final Logger LOG = Loggers.of(InPlaceReturn.class);
 
   private InPlaceReturn() {}
 

@@ -8,6 +8,7 @@ import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.Handover;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.membership.StoredFormatVersion;
@@ -23,7 +24,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The databases of a replica: that of its current incarnation, and those of former incarnations
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * the next open resumes the operation. Not thread-safe.
  */
 public final class ReplicaHome implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ReplicaHome.class);
+  private static final Logger LOG = Loggers.of(ReplicaHome.class);
 
   private final DatabaseLocation place;
   private final JournalDatabase database;

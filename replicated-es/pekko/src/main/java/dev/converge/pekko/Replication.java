@@ -7,6 +7,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.membership.ReplicasHost;
 import dev.converge.pekko.membership.ReplicasSettings;
@@ -34,7 +35,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A node's replication layer: the peer link and the replica set, on top of the node's journal. It
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  */
 @Deprecated
 public final class Replication implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Replication.class);
+  private static final Logger LOG = Loggers.of(Replication.class);
   private static final Duration STOP_LOOP = Duration.ofSeconds(2);
   private static final Duration STOP_READS = Duration.ofSeconds(2);
 

@@ -1,15 +1,15 @@
 package dev.converge.node.rules;
 
 import com.google.common.base.CharMatcher;
+import dev.converge.pekko.logging.Loggers;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs the failures of a type's rules, each at most once a minute: callers can cause them. */
 final class FailureLog {
-  private static final Logger LOG = LoggerFactory.getLogger(FailureLog.class);
+  private static final Logger LOG = Loggers.of(FailureLog.class);
   private static final Duration PAUSE = Duration.ofMinutes(1);
 
   private final String type;

@@ -16,6 +16,7 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.entity.StateReader.Reading;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.types.Keys;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -37,7 +38,6 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies the rules to entities, and writes the results into a {@link GroupFile}, which it owns.
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
 final class GroupUpdater implements Updater {
   static final Duration PRUNE_EVERY = Duration.ofMinutes(10);
 
-  private static final Logger LOG = LoggerFactory.getLogger(GroupUpdater.class);
+  private static final Logger LOG = Loggers.of(GroupUpdater.class);
 
   /** The work in a slice of {@link Rewrites}, which takes a few milliseconds. */
   private static final int SLICE = 600;

@@ -13,6 +13,7 @@ import dev.converge.pekko.entity.hooks.HookMarks;
 import dev.converge.pekko.journal.BackupPart;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.ReplicaLog.ExportPage;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.wire.Forms;
 import java.io.IOException;
@@ -28,7 +29,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One backup while it is written: the store, then a section for each partition. All journals are
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * page is in memory at a time. Not thread-safe.
  */
 final class BackupExport {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeBackup.class);
+  private static final Logger LOG = Loggers.of(NodeBackup.class);
   private static final int PAGE_BYTES = 1 << 20;
 
   private final List<? extends BackupSource> sources;

@@ -19,6 +19,7 @@ import dev.converge.pekko.journal.ActorBackup;
 import dev.converge.pekko.journal.BackupPart;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.io.IOException;
@@ -30,11 +31,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Restores a backup into a stopped, empty node. */
 public final class OfflineRestore {
-  private static final Logger LOG = LoggerFactory.getLogger(OfflineRestore.class);
+  private static final Logger LOG = Loggers.of(OfflineRestore.class);
 
   private OfflineRestore() {}
 

@@ -1,6 +1,7 @@
 package dev.converge.node.files;
 
 import dev.converge.pekko.EntityKey;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Backoff;
 import dev.converge.pekko.threads.Scheduler;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Compares this node's files with each peer's when the peer becomes reachable, and periodically, so
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * referenced files are copied, so that deleted ones do not return. Not thread-safe.
  */
 final class CatchUp {
-  private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
+  private static final Logger LOG = Loggers.of(CatchUp.class);
 
   private static final long INTERVAL = Duration.ofMinutes(10).toNanos();
   private static final Backoff RETRY = new Backoff(Duration.ofSeconds(1).toNanos(), INTERVAL);

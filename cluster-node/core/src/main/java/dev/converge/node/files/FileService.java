@@ -8,6 +8,7 @@ import dev.converge.node.files.FileException.Reason;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.PeerQuestions;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Daemon;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.ThreadScheduler;
@@ -29,14 +30,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The files of a node. On a worker, uploads and downloads must run at the host of their entity.
  * Thread-safe; only {@link #start} and {@link #close} block.
  */
 public final class FileService implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(FileService.class);
+  private static final Logger LOG = Loggers.of(FileService.class);
 
   /** How long a download waits for the copy from a peer, which continues afterwards. */
   private static final Duration FETCH_WAIT = Duration.ofSeconds(20);

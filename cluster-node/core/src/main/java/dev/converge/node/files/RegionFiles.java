@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.PeerQuestions;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.region.Region.Delivery;
@@ -20,14 +21,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What the workers of a region ask each other about files. None of it carries a file of this
  * region, because all of them read the same directory. Thread-safe.
  */
 final class RegionFiles {
-  private static final Logger LOG = LoggerFactory.getLogger(RegionFiles.class);
+  private static final Logger LOG = Loggers.of(RegionFiles.class);
 
   /** A request of {@link PeerFiles} to another region. */
   @SuppressWarnings("ArrayRecordComponent") // never compared

@@ -2,6 +2,7 @@ package dev.converge.node.files;
 
 import dev.converge.node.files.FileException.Reason;
 import dev.converge.node.files.FileStatistics.Count;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Failures;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,11 +21,10 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Finds the nodes that have a file, and copies it from one of them. Thread-safe. */
 final class Replicator {
-  private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
+  private static final Logger LOG = Loggers.of(Replicator.class);
 
   /** Offers beyond this number are dropped; {@link CatchUp} finds their files later. */
   private static final int MAX_OFFERS = 1_000;

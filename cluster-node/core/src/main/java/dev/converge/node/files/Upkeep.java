@@ -2,6 +2,7 @@ package dev.converge.node.files;
 
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Failures;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,14 +14,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides when the {@link Collector} reviews an entity: soon after it changes, and in a periodic
  * sweep of all files, which also measures the usage. Only {@link #changed} is thread-safe.
  */
 final class Upkeep {
-  private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
+  private static final Logger LOG = Loggers.of(Upkeep.class);
 
   private static final Duration SWEEP_INTERVAL = Duration.ofHours(1);
   private static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);

@@ -27,6 +27,7 @@ import dev.converge.pekko.StaleContextException;
 import dev.converge.pekko.WriteLevelNotReachedException;
 import dev.converge.pekko.WriteOutcomeUnknownException;
 import dev.converge.pekko.feed.FeedGoneException;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.MembershipException;
 import dev.converge.pekko.threads.Failures;
 import java.util.ArrayList;
@@ -34,7 +35,6 @@ import java.util.List;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An error as {@code application/problem+json} (RFC 9457), thrown where it is detected. Never
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Problem extends RuntimeException {
   private static final long serialVersionUID = 1L;
-  private static final Logger LOG = LoggerFactory.getLogger(Problem.class);
+  private static final Logger LOG = Loggers.of(Problem.class);
 
   private static final HttpHeader RETRY_SOON = new HttpHeader("Retry-After", "1");
 

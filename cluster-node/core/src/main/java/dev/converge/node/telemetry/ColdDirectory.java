@@ -2,6 +2,7 @@ package dev.converge.node.telemetry;
 
 import dev.converge.crdt.platform.Sha256;
 import dev.converge.node.json.Json;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.platform.DurableFiles;
 import dev.converge.pekko.platform.PrivateFiles;
 import dev.converge.telemetry.TelemetryType;
@@ -31,7 +32,6 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The cold tier of one device: gzipped JSON lines by day of arrival, and their manifest. One thread
@@ -41,7 +41,7 @@ final class ColdDirectory {
   /** The most segments in a file. */
   static final int SEGMENTS = 500;
 
-  private static final Logger LOG = LoggerFactory.getLogger(ColdDirectory.class);
+  private static final Logger LOG = Loggers.of(ColdDirectory.class);
   private static final String SUFFIX = ".jsonl.gz";
   private static final int COPY_DIGITS = 32;
   private static final int BUFFER = 64 << 10;

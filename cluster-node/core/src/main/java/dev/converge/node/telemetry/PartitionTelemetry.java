@@ -6,6 +6,7 @@ import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Erasure;
 import dev.converge.pekko.Partition;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.requests.NodeRequests;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.ThreadScheduler;
@@ -29,14 +30,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The telemetry of the devices in one partition, while that is open. Thread-safe. */
 final class PartitionTelemetry {
   /** What the journal keys of all telemetry begin with. */
   static final String KEYS = TelemetryType.TYPE.key("");
 
-  private static final Logger LOG = LoggerFactory.getLogger(TelemetryService.class);
+  private static final Logger LOG = Loggers.of(TelemetryService.class);
   private static final int DEVICES_A_PAGE = 500;
   private static final Duration LONGEST_RETRY = Duration.ofMinutes(15);
   private static final long CATCH_UP_SECONDS = 30;

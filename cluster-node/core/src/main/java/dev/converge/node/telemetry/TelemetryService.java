@@ -12,6 +12,7 @@ import dev.converge.pekko.Partitions;
 import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.journal.BackupPart;
 import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.platform.PrivateFiles;
 import dev.converge.pekko.threads.ThreadScheduler;
 import dev.converge.pekko.types.Keys;
@@ -30,14 +31,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The telemetry of a running node: answers queries, and archives in the background, on one thread
  * for all partitions. Thread-safe.
  */
 public final class TelemetryService implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(TelemetryService.class);
+  private static final Logger LOG = Loggers.of(TelemetryService.class);
   private static final long SHORTEST_PAUSE = 1_000;
   private static final long LONGEST_PAUSE = 3_600_000;
 

@@ -1,6 +1,7 @@
 package dev.converge.node.telemetry;
 
 import dev.converge.node.config.TelemetryConfig;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.telemetry.ReadingMigrator;
 import dev.converge.telemetry.ReadingSchemas;
 import java.io.IOException;
@@ -11,14 +12,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The movement of readings from the journal to files, and out of them. Every node archives from its
  * own journal, so that each can answer a query alone. Blocks; thread-safe.
  */
 final class TelemetryTiers {
-  private static final Logger LOG = LoggerFactory.getLogger(TelemetryTiers.class);
+  private static final Logger LOG = Loggers.of(TelemetryTiers.class);
 
   private final HotSegments.Journal journal;
   private final Path root;

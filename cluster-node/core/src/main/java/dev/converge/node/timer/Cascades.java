@@ -16,6 +16,7 @@ import dev.converge.pekko.PreconditionFailedException;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.ThreadScheduler;
@@ -34,7 +35,6 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the children of documents that have been deleted for the offline horizon. It is a timer
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * that it needs is in the states, so it stores nothing. Its one thread blocks.
  */
 public final class Cascades implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Cascades.class);
+  private static final Logger LOG = Loggers.of(Cascades.class);
   private static final Duration TICK = Duration.ofSeconds(1);
   private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
 

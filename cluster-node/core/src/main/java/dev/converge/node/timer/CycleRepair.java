@@ -16,6 +16,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.entity.LocalRef;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -36,7 +37,6 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One attempt to end a cycle of parents, by undoing the latest move that leads out of it. A state
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * the same request, which is deduplicated. Single-threaded; blocks.
  */
 final class CycleRepair {
-  private static final Logger LOG = LoggerFactory.getLogger(CycleRepair.class);
+  private static final Logger LOG = Loggers.of(CycleRepair.class);
   private static final int PAGE = 100;
 
   private record Row(HybridTimestamp time, ReplicaId origin, long lsn) {}

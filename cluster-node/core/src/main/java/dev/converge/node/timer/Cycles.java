@@ -5,6 +5,7 @@ import dev.converge.node.config.TimerSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Partitions;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.ThreadScheduler;
@@ -18,13 +19,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a {@link CycleRepair} for each cycle that the index of groups finds. Its one thread blocks.
  */
 public final class Cycles implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Cycles.class);
+  private static final Logger LOG = Loggers.of(Cycles.class);
   private static final Duration TICK = Duration.ofMillis(250);
 
   /** The attempts, counted in ticks, thin out until they are this far apart. */

@@ -1,14 +1,14 @@
 package dev.converge.node.timer;
 
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.logging.Loggers;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs why timers did not fire, once a minute for each timer and cause. Not thread-safe. */
 final class TimerLog {
-  private static final Logger LOG = LoggerFactory.getLogger(Timers.class);
+  private static final Logger LOG = Loggers.of(Timers.class);
   private static final long PAUSE_MILLIS = 60_000;
 
   private final Map<String, Long> loggedAt = new HashMap<>();

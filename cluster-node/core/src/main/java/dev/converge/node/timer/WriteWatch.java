@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.replication.ClockVote;
 import dev.converge.pekko.replication.MachineClock;
 import dev.converge.pekko.types.WireException;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the {@link WriteTimes} of an open partition, and stores them. A journal that has none yet
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * cluster whose nodes are often replaced. Thread-safe.
  */
 final class WriteWatch {
-  private static final Logger LOG = LoggerFactory.getLogger(WriteWatch.class);
+  private static final Logger LOG = Loggers.of(WriteWatch.class);
 
   /** The name of the stored value, and the topic on which members ask for it. */
   private static final String STATE = "write-times";

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigValueFactory;
 import dev.converge.node.config.PekkoManifests;
 import dev.converge.node.members.ClusterView.MemberView;
 import dev.converge.pekko.PeerQuestions;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.ScalaStages;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
@@ -30,7 +31,6 @@ import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * This node's member of a standard Pekko cluster with one data center and Pekko's split brain
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * discover each other by name, so no seed nodes are configured. Thread-safe.
  */
 public final class ActorCluster implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ActorCluster.class);
+  private static final Logger LOG = Loggers.of(ActorCluster.class);
   private static final String NAME = "converge-actors";
   private static final String TOPIC = "actor-cluster";
   private static final String ROLE = "converge-node-";

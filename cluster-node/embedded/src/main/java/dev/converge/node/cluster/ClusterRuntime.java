@@ -7,6 +7,7 @@ import dev.converge.node.members.ClusterView.MemberView;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.connection.LayoutMismatch;
 import dev.converge.pekko.connection.PeerConnections;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.ReplicasStatus;
 import dev.converge.pekko.requests.NodeRequests;
 import dev.converge.pekko.threads.ThreadScheduler;
@@ -19,14 +20,13 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds a node's peers, and describes its cluster. It keeps no membership of its own: members are
  * those of the partitions' replica sets, and their links tell which are reachable. Thread-safe.
  */
 public final class ClusterRuntime implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ClusterRuntime.class);
+  private static final Logger LOG = Loggers.of(ClusterRuntime.class);
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration CONNECT_LIMIT = Duration.ofMillis(800);
 

@@ -7,6 +7,7 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.connection.PeerConnections;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.peer.PeerTransport;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,7 +16,6 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Announces a node that is not in a replica set yet to its configured peers, so that it can join
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * in its set announces itself too, or it would never learn that its peers have another one.
  */
 final class Introduction {
-  private static final Logger LOG = LoggerFactory.getLogger(Introduction.class);
+  private static final Logger LOG = Loggers.of(Introduction.class);
   private static final Pattern ANNOUNCEMENT =
       Pattern.compile("([A-Za-z0-9._-]{1,64}) ([^\\s/]{1,255}:[0-9]{1,5})");
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.pekko.connection.PeerConnections;
+import dev.converge.pekko.logging.Loggers;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
@@ -19,7 +20,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Asks the configured peers that are not connected, over HTTP, where they accept connections, and
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * address in the configuration. Thread-safe.
  */
 final class PeerSearch {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerSearch.class);
+  private static final Logger LOG = Loggers.of(PeerSearch.class);
   private static final Duration ANSWER_LIMIT = Duration.ofMillis(1_500);
   private static final long LARGEST_ANSWER = 1 << 20;
   private static final String OR_UPGRADE = ", or upgrade the peer if it is older than 0.7.0";

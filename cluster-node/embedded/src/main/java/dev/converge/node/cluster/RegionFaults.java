@@ -1,5 +1,6 @@
 package dev.converge.node.cluster;
 
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.region.Region.WorkerState;
@@ -13,14 +14,13 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Shares the simulated network partitions among a region's workers, since any of them can carry a
  * partition's traffic. The last change wins. Thread-safe.
  */
 final class RegionFaults {
-  private static final Logger LOG = LoggerFactory.getLogger(RegionFaults.class);
+  private static final Logger LOG = Loggers.of(RegionFaults.class);
   private static final String FACT = "faults";
 
   private static final Service<String, Empty> SERVICE =

@@ -15,6 +15,7 @@ import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import org.slf4j.LoggerFactory;
 
 /**
  * Loads and validates a node's configuration from a HOCON file. {@code reference-converge.conf}
@@ -138,7 +138,7 @@ public final class ConfigLoader {
   }
 
   private static void log(Problem warning) {
-    LoggerFactory.getLogger(ConfigLoader.class).warn("{}", warning);
+    Loggers.of(ConfigLoader.class).warn("{}", warning);
   }
 
   private static LoadedConfig load(

@@ -2,16 +2,16 @@ package dev.converge.node.derived;
 
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.DatabaseFile;
+import dev.converge.pekko.logging.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The SQLite file {@code name.db} in a directory. Its methods block. */
 public record DerivedFile(Path directory, String name) {
-  private static final Logger LOG = LoggerFactory.getLogger(DerivedFile.class);
+  private static final Logger LOG = Loggers.of(DerivedFile.class);
 
   /** Creates the directory and returns the file's address. Commits are not flushed. */
   public DatabaseAddress address() {

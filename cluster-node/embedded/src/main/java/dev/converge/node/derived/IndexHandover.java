@@ -1,5 +1,6 @@
 package dev.converge.node.derived;
 
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.platform.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -12,7 +13,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes a partition's index file from one host to the next through the region's shared directory,
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * costs a rebuild and nothing else.
  */
 public final class IndexHandover {
-  private static final Logger LOG = LoggerFactory.getLogger(IndexHandover.class);
+  private static final Logger LOG = Loggers.of(IndexHandover.class);
 
   /** The partition takes no writes during the copy, so a larger file is rebuilt instead. */
   private static final long MAX_BYTES = 256L << 20;

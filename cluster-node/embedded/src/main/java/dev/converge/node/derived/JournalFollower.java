@@ -8,6 +8,7 @@ import dev.converge.pekko.entity.StateReader;
 import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.MissingData;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.ThreadScheduler;
 import dev.converge.pekko.wire.LogRow;
 import java.io.IOException;
@@ -26,7 +27,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a file that is derived from entity states up to date, during one opening of a partition. It
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * @param <U> the writer of the open file
  */
 public abstract class JournalFollower<U extends Updater> implements StateReader.Observer {
-  private static final Logger LOG = LoggerFactory.getLogger(JournalFollower.class);
+  private static final Logger LOG = Loggers.of(JournalFollower.class);
 
   /** How long changes are collected, since a page of the file is written once for each batch. */
   protected static final Duration PAUSE = Duration.ofSeconds(1);

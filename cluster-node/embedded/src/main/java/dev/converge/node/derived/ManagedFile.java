@@ -1,12 +1,12 @@
 package dev.converge.node.derived;
 
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.logging.Loggers;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The life cycle of a derived file: it is opened on demand, and replaced by an empty one if it is
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * @param <F> the open file
  */
 public final class ManagedFile<F extends ManagedFile.Open> {
-  private static final Logger LOG = LoggerFactory.getLogger(ManagedFile.class);
+  private static final Logger LOG = Loggers.of(ManagedFile.class);
   private static final int SQLITE_CORRUPT = 11;
   private static final int SQLITE_NOTADB = 26;
 

@@ -3,6 +3,7 @@ package dev.converge.node.entity;
 import dev.converge.node.config.LifetimeSettings;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.replication.PeerRequests;
 import dev.converge.pekko.replication.ReplicaState;
 import dev.converge.pekko.threads.Failures;
@@ -22,7 +23,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the settings that judge document events which name none: those that were written in cluster
@@ -35,7 +35,7 @@ public final class DocumentSettings {
   /** The name of the journal's state, and the topic of the request to peers. */
   public static final String NAME = "first-document-settings";
 
-  private static final Logger LOG = LoggerFactory.getLogger(DocumentSettings.class);
+  private static final Logger LOG = Loggers.of(DocumentSettings.class);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
   private static final Duration PAUSE = Duration.ofMillis(50);
 

@@ -1,5 +1,6 @@
 package dev.converge.node.entity;
 
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.migration.MigrationAdapter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Entity types of a user's own in a folder of jars, each named in its jar's {@code
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * counts at the next start.
  */
 public final class Plugins {
-  private static final Logger LOG = LoggerFactory.getLogger(Plugins.class);
+  private static final Logger LOG = Loggers.of(Plugins.class);
   private static final String SERVICES = "META-INF/services/" + HostedType.class.getName();
   private static final String ACTORS = "META-INF/services/dev.converge.node.ActorPlugin";
   private static final String ADAPTERS = "META-INF/services/" + MigrationAdapter.class.getName();

@@ -2,6 +2,7 @@ package dev.converge.node.entity;
 
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
+import dev.converge.pekko.logging.Loggers;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +11,6 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The entity types that a node serves: the built-in types, the document types declared in its
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * name.
  */
 public final class ReadyMadeTypes {
-  private static final Logger LOG = LoggerFactory.getLogger(ReadyMadeTypes.class);
+  private static final Logger LOG = Loggers.of(ReadyMadeTypes.class);
   private static final int MAX_FAILURES = 1_000;
 
   static final List<HostedType<?, ?, ?>> BUILT_IN = List.of(new CounterType(), new CartType());

@@ -8,6 +8,7 @@ import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.types.WireException;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LoggedEvent;
@@ -15,7 +16,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects that a custom type would read the events of the built-in type of its name, or the
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * decide. Compacted entities need no check, because the other type rejects their snapshots.
  */
 public final class ReplacedTypes {
-  private static final Logger LOG = LoggerFactory.getLogger(ReplacedTypes.class);
+  private static final Logger LOG = Loggers.of(ReplacedTypes.class);
   private static final byte[] CUSTOM = "custom".getBytes(UTF_8);
   private static final byte[] BUILT_IN = "built-in".getBytes(UTF_8);
 

@@ -8,6 +8,7 @@ import dev.converge.pekko.Partitions;
 import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.journal.CommitFailure;
 import dev.converge.pekko.journal.DatabaseAddress;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.replication.ClockLimit;
@@ -27,7 +28,6 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The source of a node's {@link Health}. The journal and the store probe their databases
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * partition can affect it on all nodes, and must not take them all out of a load balancer.
  */
 public final class HealthMonitor implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
+  private static final Logger LOG = Loggers.of(HealthMonitor.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
   /** A heap that is full for fewer samples in a row is a burst of load. */

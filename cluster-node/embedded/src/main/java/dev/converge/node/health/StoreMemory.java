@@ -1,11 +1,11 @@
 package dev.converge.node.health;
 
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.memory.MemoryBudget;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes room for the store, which cannot leave the heap, at the cost of live entities, and warns
@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StoreMemory {
 
-  private static final Logger LOG = LoggerFactory.getLogger(StoreMemory.class);
+  private static final Logger LOG = Loggers.of(StoreMemory.class);
 
   private final LongSupplier storeBytes;
   private final long heap;

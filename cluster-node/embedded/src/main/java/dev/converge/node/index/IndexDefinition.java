@@ -10,6 +10,7 @@ import dev.converge.node.index.KeyRange.Position;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.StoredStates;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.remote.TypeWire;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,7 +24,6 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An index of one entity type: its name, and the function from a state to its keys. Immutable.
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>For Converge's own modules; not part of the API.
  */
 public final class IndexDefinition {
-  private static final Logger LOG = LoggerFactory.getLogger(IndexDefinition.class);
+  private static final Logger LOG = Loggers.of(IndexDefinition.class);
 
   private final EntityType<?, ?, ?> type;
   private final String name;

@@ -8,6 +8,7 @@ import dev.converge.node.index.KeyRange.Position;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.entity.StateReader;
 import dev.converge.pekko.entity.StateReader.Reading;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.types.Keys;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
@@ -19,11 +20,10 @@ import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Writes the entries of entities into an {@link IndexFile}, which it owns. */
 final class IndexUpdater implements Updater {
-  private static final Logger LOG = LoggerFactory.getLogger(IndexUpdater.class);
+  private static final Logger LOG = Loggers.of(IndexUpdater.class);
 
   private final IndexFile file;
   private final Partition partition;

@@ -8,6 +8,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.StateReader.Reading;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.logging.Loggers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -16,11 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The indexes of one entity type, which share one reading of each state. Thread-safe. */
 final class IndexedType {
-  private static final Logger LOG = LoggerFactory.getLogger(IndexedType.class);
+  private static final Logger LOG = Loggers.of(IndexedType.class);
 
   /** Larger states are not copied into the file; a query folds them instead. */
   private static final int MAX_COPY_BYTES = 4 << 10;

@@ -2,6 +2,7 @@ package dev.converge.node.region;
 
 import dev.converge.node.config.TimeFactor;
 import dev.converge.pekko.journal.DatabaseAddress;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Scheduler;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -20,7 +21,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The leases that a worker holds on one database server. One statement renews them all. A lease
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>For Converge's own modules; not part of the API.
  */
 public final class Leases implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Leases.class);
+  private static final Logger LOG = Loggers.of(Leases.class);
   private static final Duration RENEWAL = Duration.ofSeconds(1);
 
   /** A lease ends so much earlier here, because the two clocks run at slightly different rates. */

@@ -2,6 +2,7 @@ package dev.converge.node.region;
 
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.Servers;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.postgres.SessionLimits;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -9,7 +10,6 @@ import java.time.Duration;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One connection to a database server, which is opened again after a failure. It belongs to no
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * <p>For Converge's own modules; not part of the API.
  */
 public final class ServerConnection implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
+  private static final Logger LOG = Loggers.of(ServerConnection.class);
   private static final int TIMEOUT_MILLIS = 4_000;
   private static final String LOCK_TIMEOUT = "55P03";
 

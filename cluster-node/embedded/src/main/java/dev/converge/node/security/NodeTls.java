@@ -5,6 +5,7 @@ import dev.converge.crdt.platform.ConfiguredPath;
 import dev.converge.node.config.TlsConfig;
 import dev.converge.node.security.WatchedKeys.Keys;
 import dev.converge.pekko.connection.ConnectionTls;
+import dev.converge.pekko.logging.Loggers;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -36,7 +37,6 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The TLS of a node. Its files are checked for changes when a connection is made, so rotating them
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * has one instance for each set of files. Thread-safe.
  */
 public final class NodeTls implements ConnectionTls {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
+  private static final Logger LOG = Loggers.of(NodeTls.class);
   private static final Map<TlsConfig, NodeTls> ALL = new ConcurrentHashMap<>();
   private static final int SESSION_SECONDS = 600;
   private static final int MAX_REFUSED = 1_000;

@@ -1,6 +1,7 @@
 package dev.converge.node.security;
 
 import dev.converge.node.config.TlsConfig;
+import dev.converge.pekko.logging.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,14 +17,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A certificate with its key and CA certificates, reloaded when the files change. A set that is
  * invalid is reported once, and the last valid one stays in use. Thread-safe.
  */
 final class WatchedKeys {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
+  private static final Logger LOG = Loggers.of(NodeTls.class);
   private static final List<Duration> WARNINGS =
       List.of(Duration.ofDays(1), Duration.ofDays(7), Duration.ofDays(30));
   private static final AtomicLong ALIASES = new AtomicLong();

@@ -6,6 +6,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.journal.TableCommits;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.platform.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +18,6 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A file with the log positions that a journal has reached, and the commit count of the store
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>For Converge's own modules; not part of the API.
  */
 public final class CommitWitness {
-  private static final Logger LOG = LoggerFactory.getLogger(CommitWitness.class);
+  private static final Logger LOG = Loggers.of(CommitWitness.class);
   private static final String FORMAT_VERSION = "1";
 
   private final Path file;

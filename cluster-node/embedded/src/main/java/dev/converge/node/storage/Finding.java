@@ -1,10 +1,10 @@
 package dev.converge.node.storage;
 
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.pekko.logging.Loggers;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A result of the {@link DatabaseCheck}.
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * @param text the object, the cause and the remedy, without credentials
  */
 public record Finding(Kind kind, String text) {
-  private static final Logger LOG = LoggerFactory.getLogger(DatabaseCheck.class);
+  private static final Logger LOG = Loggers.of(DatabaseCheck.class);
 
   /** The consequence of a finding. */
   public enum Kind {

@@ -4,6 +4,7 @@ import dev.converge.pekko.journal.BaseSchema;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.Servers;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.postgres.SessionLimits;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.sql.Connection;
@@ -14,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An advisory lock in a region's first database. It belongs to an open transaction, so it needs no
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * polls, because it would otherwise occupy a pooler's connection that the holder may need.
  */
 final class RegionLock implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(RegionLock.class);
+  private static final Logger LOG = Loggers.of(RegionLock.class);
 
   /** Held while a worker checks or creates the storage, and by commands that need it unused. */
   private static final int SETUP = 0x636f_6e73;

@@ -1,6 +1,7 @@
 package dev.converge.node.tracing;
 
 import dev.converge.node.lifecycle.OptionalLibrary;
+import dev.converge.pekko.logging.Loggers;
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.OpenTelemetry;
 import java.lang.reflect.Field;
@@ -11,7 +12,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The destination of a node's spans: the {@link GlobalOpenTelemetry} set by the host program or an
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * OTEL_EXPORTER_OTLP_ENDPOINT}; else none.
  */
 public final class Telemetry implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Telemetry.class);
+  private static final Logger LOG = Loggers.of(Telemetry.class);
 
   /** Each switches it on, as a variable or as a property such as {@code otel.traces.exporter}. */
   private static final String[] SWITCHES = {

@@ -8,6 +8,7 @@ import dev.converge.pekko.FinalFeed.Unreadable;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedGoneException;
 import dev.converge.pekko.feed.MergedRows;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Failures;
 import java.util.HashSet;
 import java.util.List;
@@ -18,7 +19,6 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.persistence.query.typed.EventEnvelope;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The final events of some entities, from the feed.
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * event that it has not emitted.
  */
 final class SliceEvents<E> implements Pager<EventEnvelope<E>> {
-  private static final Logger LOG = LoggerFactory.getLogger(ConvergeReadJournal.class);
+  private static final Logger LOG = Loggers.of(ConvergeReadJournal.class);
   private static final int PAGE = 500;
   private static final int MOST_LOGGED = 1_000;
 

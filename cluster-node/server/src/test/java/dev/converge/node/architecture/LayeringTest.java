@@ -95,6 +95,21 @@ class LayeringTest {
   }
 
   @Test
+  void a_node_logs_only_through_loggers_that_escape_ids() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(
+            "dev.converge.pekko..", "dev.converge.node..", "dev.converge.sharding..")
+        .and()
+        .resideOutsideOfPackages("dev.converge.pekko.logging", "dev.converge.node.cli..")
+        .should()
+        .dependOnClassesThat()
+        .haveFullyQualifiedName("org.slf4j.LoggerFactory")
+        .because("an id could add lines to the log; call Loggers.of")
+        .check(all);
+  }
+
+  @Test
   void the_mqtt_gateway_is_reached_only_as_a_service() {
     noClasses()
         .that()

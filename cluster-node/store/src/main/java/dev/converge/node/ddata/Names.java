@@ -1,6 +1,7 @@
 package dev.converge.node.ddata;
 
 import dev.converge.node.store.Element;
+import dev.converge.pekko.logging.Loggers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,7 +12,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The stored names of a set's elements or a map's keys. A scalar is found in O(log n). Equal
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * for one decodes all names. Thread-safe.
  */
 final class Names<N extends Comparable<N>> {
-  private static final Logger LOG = LoggerFactory.getLogger(Names.class);
+  private static final Logger LOG = Loggers.of(Names.class);
 
   /** The key of the store that holds the names. */
   final String source;

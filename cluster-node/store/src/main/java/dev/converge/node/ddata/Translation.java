@@ -25,16 +25,16 @@ import dev.converge.node.replicator.Replicator.WriteLocal;
 import dev.converge.node.replicator.Replicator.WriteMajority;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.QuorumNotReachedException;
+import dev.converge.pekko.logging.Loggers;
 import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Translates the requests for one key to those of the store's replicator, and its responses back.
  */
 final class Translation<A extends ReplicatedData, V extends CausalCrdt<V>> {
-  private static final Logger LOG = LoggerFactory.getLogger(DistributedData.class);
+  private static final Logger LOG = Loggers.of(DistributedData.class);
 
   private final Key<A> key;
   private final Kind<V> kind;

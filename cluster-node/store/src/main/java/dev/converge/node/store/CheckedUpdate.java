@@ -3,17 +3,17 @@ package dev.converge.node.store;
 import dev.converge.crdt.Deltas;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.logging.Loggers;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The call of an update's function, which every entry point of the store shares. */
 public final class CheckedUpdate {
-  private static final Logger LOG = LoggerFactory.getLogger(CheckedUpdate.class);
+  private static final Logger LOG = Loggers.of(CheckedUpdate.class);
 
   /** The classes of the values for which an empty result has been logged. */
   private static final Set<Class<?>> WARNED = ConcurrentHashMap.newKeySet();

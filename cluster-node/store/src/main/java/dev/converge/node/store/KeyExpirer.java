@@ -5,6 +5,7 @@ import dev.converge.node.store.bucket.Digest;
 import dev.converge.node.store.bucket.IdleKeys;
 import dev.converge.node.store.share.StoreResources;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.SerialExecutor;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -15,7 +16,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the keys that have not been written for their expiry time. Every node runs one. For each
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * it does not.
  */
 final class KeyExpirer implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(KeyExpirer.class);
+  private static final Logger LOG = Loggers.of(KeyExpirer.class);
   private static final int MOST_AT_ONCE = 10_000;
 
   /** The longest step that is not treated as a pause during which peers went unheard. */

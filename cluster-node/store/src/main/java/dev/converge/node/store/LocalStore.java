@@ -14,6 +14,7 @@ import dev.converge.node.store.bucket.IdleKeys;
 import dev.converge.node.store.bucket.KeyIndex;
 import dev.converge.node.store.bucket.Page;
 import dev.converge.node.store.bucket.PeerTracker;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.sql.IdOrder;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -30,14 +31,13 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * This node's copy of the store: all buckets, a sorted index of their keys, and the subscribers to
  * changes. It does no replication. Thread-safe.
  */
 public final class LocalStore {
-  private static final Logger LOG = LoggerFactory.getLogger(LocalStore.class);
+  private static final Logger LOG = Loggers.of(LocalStore.class);
 
   private final StoreLimits limits;
   private final boolean isDurable;

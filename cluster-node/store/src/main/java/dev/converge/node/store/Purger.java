@@ -1,6 +1,7 @@
 package dev.converge.node.store;
 
 import dev.converge.pekko.journal.FencedException;
+import dev.converge.pekko.logging.Loggers;
 import java.sql.SQLException;
 import java.util.BitSet;
 import java.util.List;
@@ -8,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Removes the values of deleted keys from the store's database, where they would stay until their
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * serves all deletions since the previous one. Not thread-safe.
  */
 final class Purger {
-  private static final Logger LOG = LoggerFactory.getLogger(Purger.class);
+  private static final Logger LOG = Loggers.of(Purger.class);
   private static final int STEP_BUCKETS = 16;
   private static final int STEP_ROWS = 2_000;
   private static final long BETWEEN_ROUNDS_MILLIS = 60_000;

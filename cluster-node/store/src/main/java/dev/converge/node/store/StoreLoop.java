@@ -12,6 +12,7 @@ import dev.converge.node.store.sync.StoreMessage.Part;
 import dev.converge.node.store.sync.StoreMessage.Sender;
 import dev.converge.node.store.sync.StoreSerializer;
 import dev.converge.node.store.type.WireFormatException;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.peer.LinkLoad;
 import dev.converge.pekko.peer.PeerTransport;
 import dev.converge.pekko.threads.SerialExecutor;
@@ -28,7 +29,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the {@link StoreGossip} on its own serial executor, and delivers its messages and timers.
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * sent again. Thread-safe.
  */
 public final class StoreLoop implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(StoreLoop.class);
+  private static final Logger LOG = Loggers.of(StoreLoop.class);
   private static final Duration TICK = Duration.ofMillis(100);
 
   /** Writes within this interval are sent together. */

@@ -7,6 +7,7 @@ import dev.converge.node.store.share.StoreResources;
 import dev.converge.node.store.sync.StoreMessage.Part;
 import dev.converge.pekko.journal.CommitFailure;
 import dev.converge.pekko.journal.FencedException;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.CommitPace;
 import dev.converge.pekko.threads.SerialExecutor;
 import java.sql.SQLException;
@@ -24,7 +25,6 @@ import java.util.function.Consumer;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Saves the store's changes to its database with group commit: all changes that arrive during one
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * are not replicated until they are saved.
  */
 final class StoreSaver implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(StoreSaver.class);
+  private static final Logger LOG = Loggers.of(StoreSaver.class);
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final long CLOSE_MILLIS = 10_000;
 

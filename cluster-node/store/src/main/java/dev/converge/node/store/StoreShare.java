@@ -17,6 +17,7 @@ import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.tables.PartitionTables;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.SerialExecutor;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -31,7 +32,6 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One partition's share of a region's store, from the opening of the partition on this worker to
@@ -55,7 +55,7 @@ public final class StoreShare {
     }
   }
 
-  private static final Logger LOG = LoggerFactory.getLogger(StoreShare.class);
+  private static final Logger LOG = Loggers.of(StoreShare.class);
   private static final Duration SEAL_CHECK = Duration.ofSeconds(1);
   private static final Duration DATABASE_CHECK = Duration.ofSeconds(10);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(10);

@@ -11,6 +11,7 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.region.CallException;
 import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.remote.ErrorMapping;
@@ -24,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The formats and the exceptions that the store's calls between workers have in common. */
 public final class StoreWire {
@@ -48,7 +48,7 @@ public final class StoreWire {
   private static final int UNEXPECTED = 7;
   private static final int REPEATED = 8;
 
-  private static final Logger LOG = LoggerFactory.getLogger(StoreWire.class);
+  private static final Logger LOG = Loggers.of(StoreWire.class);
 
   private StoreWire() {}
 

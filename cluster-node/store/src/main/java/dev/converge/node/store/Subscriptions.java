@@ -1,5 +1,6 @@
 package dev.converge.node.store;
 
+import dev.converge.pekko.logging.Loggers;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,7 +16,6 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The subscriptions to changes. A change only marks its key, and the value is read when the
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * backlog is bounded by the number of keys. Thread-safe.
  */
 public final class Subscriptions {
-  private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
+  private static final Logger LOG = Loggers.of(Subscriptions.class);
 
   private final Executor executor;
   private final Map<String, Set<Subscriber>> byKey = new ConcurrentHashMap<>();

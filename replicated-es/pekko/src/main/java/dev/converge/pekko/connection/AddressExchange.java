@@ -1,5 +1,6 @@
 package dev.converge.pekko.connection;
 
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.replication.PeerRequests;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.nio.charset.StandardCharsets;
@@ -12,14 +13,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the addresses of peers that have moved: asks the connected peers for them, and answers such
  * requests.
  */
 public final class AddressExchange implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(AddressExchange.class);
+  private static final Logger LOG = Loggers.of(AddressExchange.class);
   private static final String TOPIC = "connection-addresses";
 
   /** Begins a line of {@link PeerConnections#hosts}. */

@@ -1,6 +1,7 @@
 package dev.converge.pekko.connection;
 
 import dev.converge.pekko.connection.Connection.Message;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.peer.LinkLoad;
 import dev.converge.pekko.peer.Traffic;
 import java.net.InetAddress;
@@ -9,11 +10,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Keeps one outgoing connection open, to a node or to one worker of a region. Thread-safe. */
 final class Dialer implements Remote, SocketHandler.Owner {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
+  private static final Logger LOG = Loggers.of(PeerConnections.class);
 
   private final LocalEnd local;
   private final String name;

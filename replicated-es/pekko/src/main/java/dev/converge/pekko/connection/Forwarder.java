@@ -1,6 +1,7 @@
 package dev.converge.pekko.connection;
 
 import dev.converge.pekko.connection.Connection.Message;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.remote.Empty;
@@ -9,7 +10,6 @@ import dev.converge.pekko.remote.Wire;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes a peer's messages to the worker that hosts their partition. It drops those that exceed its
@@ -36,7 +36,7 @@ final class Forwarder {
               Wire.EMPTY)
           .withTimeout(MAX_AGE);
 
-  private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
+  private static final Logger LOG = Loggers.of(Forwarder.class);
 
   /** An estimate of the memory of a pending call, which also bounds their number. */
   private static final int CALL_BYTES = 1 << 10;

@@ -1,5 +1,6 @@
 package dev.converge.pekko.connection;
 
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.net.InetAddress;
 import java.security.SecureRandom;
@@ -13,7 +14,6 @@ import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * This node's end of all its connections: its port, and what it says in handshakes. Thread-safe.
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 final class LocalEnd {
   static final byte[] ANY_PROCESS = new byte[0];
 
-  private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
+  private static final Logger LOG = Loggers.of(PeerConnections.class);
   private static final int NUMBER_BYTES = 32;
 
   private final Sockets sockets;

@@ -1,6 +1,7 @@
 package dev.converge.pekko.connection;
 
 import dev.converge.pekko.connection.Connection.Message;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.peer.LinkLoad;
@@ -25,14 +26,13 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * This node's connections to its peers, for all its parts that talk to them: each has a {@linkplain
  * #channel channel}. Thread-safe.
  */
 public final class PeerConnections implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
+  private static final Logger LOG = Loggers.of(PeerConnections.class);
   private static final Duration TICK = Duration.ofMillis(50);
 
   /** The most unauthenticated connections allowed. */

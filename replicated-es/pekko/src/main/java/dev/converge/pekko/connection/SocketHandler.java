@@ -1,6 +1,7 @@
 package dev.converge.pekko.connection;
 
 import dev.converge.pekko.connection.Connection.Message;
+import dev.converge.pekko.logging.Loggers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -19,14 +20,13 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Connects a {@link Line} to a socket: passes bytes between them, and supplies the time. Confined
  * to the socket's thread, except for {@link #failed}.
  */
 final class SocketHandler extends SimpleChannelInboundHandler<ByteBuf> {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
+  private static final Logger LOG = Loggers.of(PeerConnections.class);
   private static final long TICK_MILLIS = 100;
 
   /** A listener for a line's events, called on the socket's thread; must not block. */

@@ -5,6 +5,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.RemovedTail;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.types.WireException;
 import dev.converge.pekko.wire.CborRecords;
@@ -20,7 +21,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the entities whose conflicts await a human decision. Live entities report this themselves.
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * stored together with the scan's progress. Thread-safe.
  */
 final class ConflictWatch {
-  private static final Logger LOG = LoggerFactory.getLogger(ConflictWatch.class);
+  private static final Logger LOG = Loggers.of(ConflictWatch.class);
   private static final String STATE = "conflicts";
 
   /** The number of ticks after which the scan position is saved even if nothing was found. */

@@ -6,17 +6,17 @@ import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.memory.EntityMemory;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.types.Keys;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reports one entity's conflicts and failing code to the node. Confined to the actor. */
 final class EntityAlarms {
-  private static final Logger LOG = LoggerFactory.getLogger(EntityAlarms.class);
+  private static final Logger LOG = Loggers.of(EntityAlarms.class);
 
   private final String key;
   private final EntityHost host;

@@ -18,6 +18,7 @@ import dev.converge.pekko.entity.storage.EntityStorage;
 import dev.converge.pekko.entity.storage.JournalFold;
 import dev.converge.pekko.journal.FencedException;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.types.Keys;
@@ -30,7 +31,6 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The actor of one live entity: takes work, writes its events to the journal, and then responds.
@@ -57,7 +57,7 @@ import org.slf4j.LoggerFactory;
  * </table>
  */
 final class EntityProcessor<C, E, S> implements Mailbox.Actor {
-  private static final Logger LOG = LoggerFactory.getLogger(EntityProcessor.class);
+  private static final Logger LOG = Loggers.of(EntityProcessor.class);
 
   private final EntityKind<C, E, S> kind;
   private final ReplicatedEntity<C, E, S> entity;

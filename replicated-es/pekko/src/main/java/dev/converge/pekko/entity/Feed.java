@@ -3,6 +3,7 @@ package dev.converge.pekko.entity;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.logging.Loggers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
@@ -13,14 +14,13 @@ import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One subscription to an entity's changes. Without demand, only the newest state is kept. The
  * subscriber runs on an executor, never on the entity's thread. Thread-safe.
  */
 public final class Feed<S> implements Flow.Subscription {
-  private static final Logger LOG = LoggerFactory.getLogger(Feed.class);
+  private static final Logger LOG = Loggers.of(Feed.class);
 
   private final Executor executor;
   private final CompletableFuture<Done> ended = new CompletableFuture<>();

@@ -20,6 +20,7 @@ import dev.converge.pekko.entity.command.WriteProgress;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.storage.HistoryFold.Position;
 import dev.converge.pekko.entity.storage.PastEvent;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.value.Copies;
 import java.time.Duration;
@@ -34,7 +35,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One wait for the final outcome of a committed command. It waits until the command's events are
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * execution of the request counts, it does the same for that one.
  */
 final class FinalWrite<C, E, S> {
-  private static final Logger LOG = LoggerFactory.getLogger(FinalWrite.class);
+  private static final Logger LOG = Loggers.of(FinalWrite.class);
 
   private final EntityRuntime runtime;
   private final EntityType<C, E, S> type;

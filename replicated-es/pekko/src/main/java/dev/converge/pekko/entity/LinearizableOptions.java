@@ -5,6 +5,7 @@ import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.TypesStatus.Difference;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.replication.ReplicaState;
 import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.types.ReplaceableStates;
@@ -23,7 +24,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What this replica has last heard about the members' {@code linearizable} options. A command at a
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * until it knows theirs. Thread-safe.
  */
 public final class LinearizableOptions {
-  private static final Logger LOG = LoggerFactory.getLogger(LinearizableOptions.class);
+  private static final Logger LOG = Loggers.of(LinearizableOptions.class);
 
   static final String STATE = "linearizable-types";
 

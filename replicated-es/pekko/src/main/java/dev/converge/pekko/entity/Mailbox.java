@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.logging.Loggers;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -7,7 +8,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs one entity's actor on a shared executor, one message at a time. Entities are not Pekko
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 final class Mailbox {
-  private static final Logger LOG = LoggerFactory.getLogger(Mailbox.class);
+  private static final Logger LOG = Loggers.of(Mailbox.class);
 
   /** The most messages in one turn, so that a busy entity does not keep a thread from others. */
   private static final int TURN = 5;

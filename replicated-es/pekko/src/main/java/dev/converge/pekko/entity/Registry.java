@@ -4,6 +4,7 @@ import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.entity.command.WaitingLimit;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.threads.BatchingExecutor;
 import dev.converge.pekko.threads.Scheduler;
@@ -29,7 +30,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The local registry of live entities. It finds the actor of a key, starts it if there is none, and
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * journal stays down until it is repaired.
  */
 public final class Registry extends AbstractBehavior<Registry.Msg> {
-  private static final Logger LOG = LoggerFactory.getLogger(Registry.class);
+  private static final Logger LOG = Loggers.of(Registry.class);
 
   /** The most entities remembered as damaged or incompatible; a deploy can affect all of them. */
   private static final int MAX_DOWN = 10_000;

@@ -3,6 +3,7 @@ package dev.converge.pekko.entity;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.escrow.Distribution;
 import dev.converge.escrow.EscrowCommand.Distribute;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.wire.LogEntry;
@@ -18,7 +19,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Looks at each escrow after it has changed, gives away what this node can spare, and notes
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 final class ShareKeeper {
-  private static final Logger LOG = LoggerFactory.getLogger(ShareKeeper.class);
+  private static final Logger LOG = Loggers.of(ShareKeeper.class);
   private static final int AT_ONCE = 32;
   private static final int SCANNED_PER_TICK = 500;
   private static final int TICKS_PER_RETRY = 5;

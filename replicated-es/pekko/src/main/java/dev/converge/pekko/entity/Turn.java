@@ -8,6 +8,7 @@ import dev.converge.pekko.entity.Round.Run;
 import dev.converge.pekko.entity.command.Attempt;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.command.WriteProgress;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Backoff;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
@@ -24,7 +25,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The linearizable commands that were waiting for an entity, from their first attempt to their
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * timeout, so that its side effects run if it is applied.
  */
 final class Turn {
-  private static final Logger LOG = LoggerFactory.getLogger(Turn.class);
+  private static final Logger LOG = Loggers.of(Turn.class);
   private static final Backoff PAUSE_MILLIS = new Backoff(4, 1_000);
 
   /**

@@ -19,6 +19,7 @@ import dev.converge.pekko.entity.command.EventCreator;
 import dev.converge.pekko.entity.command.EventRecovery;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.types.Keys;
 import io.opentelemetry.api.trace.Span;
@@ -31,14 +32,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Work that is decided together: the events to store, and the responses to send after the commit.
  * Refusals and queries wait too, because they may depend on uncommitted events.
  */
 final class WorkBatch<C, E, S> {
-  private static final Logger LOG = LoggerFactory.getLogger(WorkBatch.class);
+  private static final Logger LOG = Loggers.of(WorkBatch.class);
 
   /** A small command can cause a large event, such as a patch that rewrites a whole document. */
   private static final int MAX_BYTES = 1 << 20;

@@ -13,6 +13,7 @@ import dev.converge.pekko.entity.ActorLink;
 import dev.converge.pekko.entity.ActorLink.Request;
 import dev.converge.pekko.entity.command.WaitingLimit;
 import dev.converge.pekko.javadsl.EffectBuilder.Action;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.Objects;
@@ -36,7 +37,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.japi.function.Procedure;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The Pekko actor of a {@link ReplicatedEventSourcedBehavior}, from one start to the next. It does
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * state, but borrows its entity for each command.
  */
 final class BehaviorActor extends ExtensibleBehavior<Object> {
-  private static final Logger LOG = LoggerFactory.getLogger(ReplicatedEventSourcedBehavior.class);
+  private static final Logger LOG = Loggers.of(ReplicatedEventSourcedBehavior.class);
 
   private static final long MAX_PAUSE_MILLIS = 1_000;
 

@@ -2,6 +2,7 @@ package dev.converge.pekko.javadsl;
 
 import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.RefusalCodes;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.types.ReplyRefs;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -13,7 +14,6 @@ import org.apache.pekko.japi.function.Procedure;
 import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An effect to which side effects can be added. They run in order, on the node that executed the
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * @param <S> the state type
  */
 public final class EffectBuilder<E, S> implements Effect<E, S> {
-  private static final Logger LOG = LoggerFactory.getLogger(EffectBuilder.class);
+  private static final Logger LOG = Loggers.of(EffectBuilder.class);
 
   private final dev.converge.pekko.Effect<E> outcome;
   private final List<Procedure<S>> sideEffects;

@@ -1,5 +1,6 @@
 package dev.converge.pekko.javadsl;
 
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.types.ReplyRefs;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -12,11 +13,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reports the failure of a command for which no caller waits; see {@link CommandFailed}. */
 final class FailureReports {
-  private static final Logger LOG = LoggerFactory.getLogger(FailureReports.class);
+  private static final Logger LOG = Loggers.of(FailureReports.class);
 
   /** An overloaded entity fails thousands of commands, which must not flood the log. */
   private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -1,5 +1,6 @@
 package dev.converge.pekko.javadsl;
 
+import dev.converge.pekko.logging.Loggers;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +19,6 @@ import org.apache.pekko.actor.typed.internal.AdaptMessage;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The dead letters of the node's actors. Pekko does not tell whether an actor awaits the result of
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * the entity's next actor. Other messages cause a warning. Thread-safe.
  */
 final class LateMessages {
-  private static final Logger LOG = LoggerFactory.getLogger(LateMessages.class);
+  private static final Logger LOG = Loggers.of(LateMessages.class);
 
   /** The names of {@link ActorType#actorName}. */
   private static final Pattern NAME = Pattern.compile("converge-(.+)-actor-\\d+");

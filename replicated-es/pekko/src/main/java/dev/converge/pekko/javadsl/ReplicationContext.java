@@ -3,20 +3,20 @@ package dev.converge.pekko.javadsl;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.pekko.entity.ActorLink;
+import dev.converge.pekko.logging.Loggers;
 import java.time.Clock;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What a behavior knows about its replica, and about the event that it is applying. Everything that
  * the event handler and {@code emptyState} can read here is the same on all replicas.
  */
 public final class ReplicationContext {
-  private static final Logger LOG = LoggerFactory.getLogger(ReplicationContext.class);
+  private static final Logger LOG = Loggers.of(ReplicationContext.class);
   private static final ReplicaId ANY_REPLICA = new ReplicaId("");
   private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 

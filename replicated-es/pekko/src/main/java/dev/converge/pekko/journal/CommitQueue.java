@@ -4,6 +4,7 @@ import dev.converge.engine.frontier.Promise;
 import dev.converge.pekko.journal.database.Standby;
 import dev.converge.pekko.journal.write.Job;
 import dev.converge.pekko.journal.write.LogHead;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Backoff;
 import dev.converge.pekko.wire.LogRow;
 import java.sql.BatchUpdateException;
@@ -20,7 +21,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The jobs that wait to be written to one journal, and their outcomes. They are committed in the
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * committer calls.
  */
 final class CommitQueue implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(CommitQueue.class);
+  private static final Logger LOG = Loggers.of(CommitQueue.class);
 
   /** The most jobs that may wait; further ones are refused. */
   private static final int MAX_WAITING = 20_000;

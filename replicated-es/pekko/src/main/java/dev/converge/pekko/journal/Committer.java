@@ -3,6 +3,7 @@ package dev.converge.pekko.journal;
 import dev.converge.pekko.journal.CommitQueue.Part;
 import dev.converge.pekko.journal.database.WriteLock;
 import dev.converge.pekko.journal.write.Job;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.CommitPace;
 import dev.converge.pekko.threads.Daemon;
 import java.sql.SQLException;
@@ -15,7 +16,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A thread that writes to the logs of several journals. What has queued up behind a round of
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * postponed, so that it delays no other. Thread-safe.
  */
 final class Committer implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Committer.class);
+  private static final Logger LOG = Loggers.of(Committer.class);
 
   private static final long IDLE = Long.MIN_VALUE;
 

@@ -15,6 +15,7 @@ import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.row.RowKind;
 import dev.converge.pekko.journal.row.Snapshot;
 import dev.converge.pekko.journal.write.Job;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.wire.ConvergeSerializer;
 import dev.converge.pekko.wire.LogRow;
@@ -37,14 +38,13 @@ import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Removes the rows that no replica needs any more from the journal, entity by entity, in small
  * transactions alongside the committer. Thread-safe; blocks.
  */
 final class Compactor {
-  private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
+  private static final Logger LOG = Loggers.of(Compactor.class);
   private static final int CHUNK = 500;
 
   /** From so many rows on, reading an entity's snapshots is cheaper than reading its keys. */

@@ -7,6 +7,7 @@ import dev.converge.pekko.journal.database.WriteAccess;
 import dev.converge.pekko.journal.history.MarkSql;
 import dev.converge.pekko.journal.index.ErasedEntities;
 import dev.converge.pekko.journal.index.ErasedEntities.Stage;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.SerialExecutor;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -17,7 +18,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Removes the data of erased entities from the journal, in small transactions alongside the
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 final class Eraser implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Eraser.class);
+  private static final Logger LOG = Loggers.of(Eraser.class);
   private static final int CHUNK = 200;
   private static final Duration AGAIN = Duration.ofSeconds(1);
 

@@ -8,6 +8,7 @@ import dev.converge.pekko.journal.index.DamagedRunException;
 import dev.converge.pekko.journal.index.EntityIndex;
 import dev.converge.pekko.journal.row.Snapshot;
 import dev.converge.pekko.journal.write.Job;
+import dev.converge.pekko.logging.Loggers;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +23,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The {@link Compactor}'s work for the types that have a lifetime: finds their entities from the
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * share each transaction. One thread at a time; blocks.
  */
 final class IdleCompaction {
-  private static final Logger LOG = LoggerFactory.getLogger(IdleCompaction.class);
+  private static final Logger LOG = Loggers.of(IdleCompaction.class);
 
   /** The pages of one step, after which other partitions get the thread. */
   private static final int PAGES = 40;

@@ -33,6 +33,7 @@ import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.row.Snapshot;
 import dev.converge.pekko.journal.write.HandOver;
 import dev.converge.pekko.journal.write.Job;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.types.EventRecord;
@@ -57,7 +58,6 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A replica's journal: the single entry point to its reader, commit queue, snapshots and
@@ -71,7 +71,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. Every method may block on the database.
  */
 public final class JournalDatabase implements ReplicaLog, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(JournalDatabase.class);
+  private static final Logger LOG = Loggers.of(JournalDatabase.class);
 
   private final LongSupplier wallMillis;
   private final JournalGroup group;

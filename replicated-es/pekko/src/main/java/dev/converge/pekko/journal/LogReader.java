@@ -16,6 +16,7 @@ import dev.converge.pekko.journal.row.Columns;
 import dev.converge.pekko.journal.row.DependencyCodec;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.row.RowKind;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.sql.IdOrder;
 import dev.converge.pekko.wire.LogRow;
 import java.sql.Connection;
@@ -35,7 +36,6 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A reader of a replica's database: an entity's rows by their positions, and an origin's rows by
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe; every method blocks on the database.
  */
 final class LogReader {
-  private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
+  private static final Logger LOG = Loggers.of(LogReader.class);
   private static final int PAGE = 500;
 
   /** The most unrelated rows that a range scan may skip for each row of the entity. */

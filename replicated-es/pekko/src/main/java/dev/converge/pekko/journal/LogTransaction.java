@@ -21,6 +21,7 @@ import dev.converge.pekko.journal.write.Importing;
 import dev.converge.pekko.journal.write.Job;
 import dev.converge.pekko.journal.write.LogHead;
 import dev.converge.pekko.journal.write.LogInserts;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.wire.LogRow;
 import java.sql.Connection;
@@ -34,7 +35,6 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 
@@ -49,7 +49,7 @@ import org.sqlite.SQLiteException;
  * <p>Used by one thread, unless a method says otherwise; every method blocks on the database.
  */
 final class LogTransaction {
-  private static final Logger LOG = LoggerFactory.getLogger(LogTransaction.class);
+  private static final Logger LOG = Loggers.of(LogTransaction.class);
 
   static final String WENT_BACK =
       "the database has lost commits that it had acknowledged, for example after"

@@ -4,6 +4,7 @@ import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.journal.row.Serialized;
 import dev.converge.pekko.journal.row.Snapshot;
 import dev.converge.pekko.journal.write.Job;
+import dev.converge.pekko.logging.Loggers;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +18,6 @@ import org.apache.pekko.persistence.snapshot.japi.SnapshotStore;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 import scala.jdk.javaapi.OptionConverters;
@@ -28,7 +28,7 @@ import scala.jdk.javaapi.OptionConverters;
  * JournalDatabase#pluginConfig}; it passes Pekko's test kit for snapshot stores.
  */
 public final class ReplicaSnapshotStore extends SnapshotStore {
-  private static final Logger LOG = LoggerFactory.getLogger(ReplicaSnapshotStore.class);
+  private static final Logger LOG = Loggers.of(ReplicaSnapshotStore.class);
 
   private final CompletionStage<JournalDatabase> database;
   private final Serialization serialization;

@@ -9,6 +9,7 @@ import dev.converge.pekko.journal.history.SnapshotSql;
 import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.journal.row.RowChecksum;
 import dev.converge.pekko.journal.row.Snapshot;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.wire.ConvergeSerializer;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -20,11 +21,10 @@ import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads from the snapshot table, and deletions requested by actors. Thread-safe; blocks. */
 final class Snapshots {
-  private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
+  private static final Logger LOG = Loggers.of(Snapshots.class);
   private static final byte[] DAMAGED = {};
 
   private final DataSource source;

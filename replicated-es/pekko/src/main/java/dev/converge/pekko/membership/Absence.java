@@ -4,11 +4,11 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.LifecycleInput;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.frontier.LogSummary;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -16,7 +16,7 @@ import org.slf4j.event.Level;
  * loop.
  */
 final class Absence implements Resumption.Listener {
-  private static final Logger LOG = LoggerFactory.getLogger(Absence.class);
+  private static final Logger LOG = Loggers.of(Absence.class);
 
   private final MembershipContext context;
   private final Member member;

@@ -10,6 +10,7 @@ import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.MembershipInput;
 import dev.converge.engine.membership.MembershipMessage;
 import dev.converge.engine.membership.Roster;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.codec.JoinCodec;
 import dev.converge.pekko.membership.codec.JoinCodec.Response;
 import dev.converge.pekko.membership.codec.MembershipCodec;
@@ -25,14 +26,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A member's side of a join: proposes the joiner, writes its join record, and exports the journal
  * to it.
  */
 final class Admissions {
-  private static final Logger LOG = LoggerFactory.getLogger(Admissions.class);
+  private static final Logger LOG = Loggers.of(Admissions.class);
 
   private final MembershipContext context;
   private final Epochs epochs;

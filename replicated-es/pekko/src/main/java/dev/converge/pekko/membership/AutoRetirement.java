@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.engine.membership.Change;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.SilenceWatch.Silence;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
@@ -15,7 +16,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Suspends, releases or retires members that have been silent for too long, and suspends those that
@@ -45,7 +45,7 @@ final class AutoRetirement {
   /** The others find a member overdue at about the same time, so the first requests come fast. */
   private static final int QUICK_REQUESTS = 8;
 
-  private static final Logger LOG = LoggerFactory.getLogger(AutoRetirement.class);
+  private static final Logger LOG = Loggers.of(AutoRetirement.class);
 
   private final Action action;
   private final Duration limit;

@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.engine.membership.Step;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.codec.NodeDescription;
 import java.time.Duration;
@@ -11,7 +12,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Drives {@link Bootstrap} on a node that is not in a replica set yet. The node accepts writes
@@ -22,7 +22,7 @@ final class BootstrapDriver {
   static final String STATE = "formation";
   private static final Duration AFTER_ERROR = Duration.ofMillis(500);
   private static final int MAX_WAITING = 1_000;
-  private static final Logger LOG = LoggerFactory.getLogger(BootstrapDriver.class);
+  private static final Logger LOG = Loggers.of(BootstrapDriver.class);
 
   /** A listener for the outcome of formation. */
   interface Listener {

@@ -1,6 +1,7 @@
 package dev.converge.pekko.membership;
 
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.replication.ClockLimit;
 import dev.converge.pekko.replication.ClockLimit.Verdict;
 import dev.converge.pekko.replication.ClockVote;
@@ -16,7 +17,6 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Compares the wall clock with those of the peers. It supplies the clock's {@link ClockVote}, and
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * </table>
  */
 final class ClockCheck {
-  private static final Logger LOG = LoggerFactory.getLogger(ClockCheck.class);
+  private static final Logger LOG = Loggers.of(ClockCheck.class);
   private static final long JUMP_MILLIS = 5_000;
   private static final String COMPARING =
       "this node is comparing its clock with its peers; retry in a few seconds";

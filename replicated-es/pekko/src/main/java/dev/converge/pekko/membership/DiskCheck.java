@@ -1,5 +1,6 @@
 package dev.converge.pekko.membership;
 
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.types.WireException;
@@ -7,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A check for whether the database may lack its last acknowledged commits: a file, if writes are
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class DiskCheck {
   static final String STATE = "boot";
   private static final int FORMAT_VERSION = 1;
-  private static final Logger LOG = LoggerFactory.getLogger(DiskCheck.class);
+  private static final Logger LOG = Loggers.of(DiskCheck.class);
 
   /** The prefix of timelines, which distinguishes them from boot ids. */
   private static final String SERVER = "server ";

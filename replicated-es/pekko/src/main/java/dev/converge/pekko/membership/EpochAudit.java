@@ -4,18 +4,18 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.Decision;
 import dev.converge.engine.membership.EpochHistory;
 import dev.converge.engine.membership.MembershipMessage;
+import dev.converge.pekko.logging.Loggers;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds members that have decided an epoch differently, which equal epoch numbers would hide. Runs
  * on the loop.
  */
 final class EpochAudit {
-  private static final Logger LOG = LoggerFactory.getLogger(EpochAudit.class);
+  private static final Logger LOG = Loggers.of(EpochAudit.class);
 
   private final MembershipContext context;
   private final Epochs epochs;

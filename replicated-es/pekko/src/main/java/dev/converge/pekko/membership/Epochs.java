@@ -14,6 +14,7 @@ import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.engine.membership.Roster;
 import dev.converge.engine.membership.Step;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.codec.Message;
 import java.time.Duration;
@@ -26,7 +27,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Drives {@link Membership} one input at a time, and stores each new state before its effects are
@@ -41,7 +41,7 @@ final class Epochs {
   static final String STATE = "membership";
   private static final Duration AFTER_ERROR = Duration.ofMillis(500);
   private static final int MAX_WAITING = 10_000;
-  private static final Logger LOG = LoggerFactory.getLogger(Epochs.class);
+  private static final Logger LOG = Loggers.of(Epochs.class);
 
   /** A listener for the state machine's decisions. */
   interface Listener {

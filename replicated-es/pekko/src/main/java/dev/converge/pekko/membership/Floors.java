@@ -3,6 +3,7 @@ package dev.converge.pekko.membership;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.frontier.LogSummary;
 import dev.converge.pekko.membership.frontier.StableHistory;
 import dev.converge.pekko.types.WireException;
@@ -10,7 +11,6 @@ import dev.converge.pekko.wire.LogEntry;
 import java.time.Duration;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Raises this replica's floor to what every replica has stored for the whole offline horizon.
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * raised to t, which fences every event created earlier. Only then is the floor written.
  */
 final class Floors {
-  private static final Logger LOG = LoggerFactory.getLogger(Floors.class);
+  private static final Logger LOG = Loggers.of(Floors.class);
 
   /** The name of the stored {@link StableHistory}, and the topic on which members ask for it. */
   static final String STATE = "stable-history";

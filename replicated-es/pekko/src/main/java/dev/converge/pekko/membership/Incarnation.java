@@ -13,6 +13,7 @@ import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.journal.MissingData;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.codec.NodeDescription;
 import dev.converge.pekko.membership.frontier.LogSummary;
@@ -31,7 +32,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The lifecycle of one incarnation: unformed or joining, then a member, then ended. Calls from the
@@ -92,7 +92,7 @@ final class Incarnation {
   /** The name of the stored summary of joins and floors. */
   static final String MARKS = "marks";
 
-  private static final Logger LOG = LoggerFactory.getLogger(Incarnation.class);
+  private static final Logger LOG = Loggers.of(Incarnation.class);
 
   /**
    * Other nodes may have their databases on the same server. They have then lost the same commits,

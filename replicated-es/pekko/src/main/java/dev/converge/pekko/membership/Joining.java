@@ -7,6 +7,7 @@ import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.Membership;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.codec.JoinCodec;
 import dev.converge.pekko.membership.codec.JoinCodec.Response;
 import dev.converge.pekko.membership.codec.MembershipCodec;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The procedure for joining an existing set: asks one peer after another until one has this
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class Joining {
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final int MAX_ROWS = 1_000;
-  private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
+  private static final Logger LOG = Loggers.of(Joining.class);
 
   /** A listener for the outcome of the join. */
   interface Listener {

@@ -8,6 +8,7 @@ import dev.converge.engine.membership.ReplicaLifecycle;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.engine.membership.Roster;
 import dev.converge.engine.membership.Step;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.wire.LogRow;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -18,7 +19,6 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Drives {@link ReplicaLifecycle}, which decides whether this member accepts writes. Effects are
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LifecycleDriver {
   private static final Duration AFTER_ERROR = Duration.ofMillis(500);
-  private static final Logger LOG = LoggerFactory.getLogger(LifecycleDriver.class);
+  private static final Logger LOG = Loggers.of(LifecycleDriver.class);
 
   /** A listener for whether writes are accepted. */
   interface Listener {

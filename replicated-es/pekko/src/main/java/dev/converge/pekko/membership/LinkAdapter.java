@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.codec.Message;
 import dev.converge.pekko.membership.codec.NodeDescription;
 import dev.converge.pekko.replication.MembershipSide;
@@ -13,14 +14,13 @@ import dev.converge.pekko.wire.LogRow;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An adapter that routes the link's calls to whichever part of the incarnation currently exists.
  * Runs on the loop.
  */
 record LinkAdapter(MembershipContext context, Incarnation incarnation) implements MembershipSide {
-  private static final Logger LOG = LoggerFactory.getLogger(LinkAdapter.class);
+  private static final Logger LOG = Loggers.of(LinkAdapter.class);
 
   @Override
   public long epoch() {

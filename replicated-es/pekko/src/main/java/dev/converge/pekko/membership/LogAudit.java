@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import java.util.ArrayDeque;
@@ -20,7 +21,6 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds members that hold different branches of a log. A replica that runs on an older copy of its
@@ -36,7 +36,7 @@ final class LogAudit {
   private static final int FORMAT_VERSION = 1;
   private static final int MAX_FORKS = 100;
   private static final int MAX_PENDING = 1_000;
-  private static final Logger LOG = LoggerFactory.getLogger(LogAudit.class);
+  private static final Logger LOG = Loggers.of(LogAudit.class);
 
   private final MembershipContext context;
   private final Peers peers;

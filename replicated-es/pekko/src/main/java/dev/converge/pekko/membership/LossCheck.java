@@ -6,13 +6,13 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.engine.membership.LifecycleInput;
 import dev.converge.engine.membership.ReplicaLifecycle;
+import dev.converge.pekko.logging.Loggers;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether a member's database has lost commits, and then whether the member continues,
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * on the loop.
  */
 final class LossCheck {
-  private static final Logger LOG = LoggerFactory.getLogger(LossCheck.class);
+  private static final Logger LOG = Loggers.of(LossCheck.class);
 
   private final MembershipContext context;
   private final Member member;

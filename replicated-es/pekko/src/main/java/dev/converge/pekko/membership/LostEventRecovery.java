@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.Membership;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.membership.frontier.PendingTails;
@@ -23,7 +24,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Recovers the writes that former incarnations of this replica acknowledged and no member has.
@@ -48,7 +48,7 @@ final class LostEventRecovery {
   private static final Duration FIRST_WAIT = Duration.ofSeconds(1);
   private static final Duration LONGEST_WAIT = Duration.ofHours(1);
   private static final Duration AFTER_ERROR = Duration.ofSeconds(1);
-  private static final Logger LOG = LoggerFactory.getLogger(LostEventRecovery.class);
+  private static final Logger LOG = Loggers.of(LostEventRecovery.class);
 
   private final MembershipContext context;
   private final Supplier<Membership> membership;

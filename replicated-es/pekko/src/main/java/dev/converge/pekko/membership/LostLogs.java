@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import java.time.Duration;
@@ -16,7 +17,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The replicas whose databases have lost acknowledged commits. The rows after the cut-off of such a
@@ -31,7 +31,7 @@ final class LostLogs {
   private static final int FORMAT_VERSION = 1;
   private static final int MOST = 100;
   private static final Duration REPORTED_FOR = Duration.ofDays(30);
-  private static final Logger LOG = LoggerFactory.getLogger(LostLogs.class);
+  private static final Logger LOG = Loggers.of(LostLogs.class);
 
   /**
    * A loss.

@@ -17,6 +17,7 @@ import dev.converge.engine.membership.ReplicaLifecycle;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.codec.NodeDescription;
 import dev.converge.pekko.membership.frontier.Frontiers;
 import dev.converge.pekko.membership.frontier.LogSummary;
@@ -31,11 +32,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A member of a replica set. It connects the components that drive the engine's state machines. */
 final class Member implements Epochs.Listener, LifecycleDriver.Listener {
-  private static final Logger LOG = LoggerFactory.getLogger(Member.class);
+  private static final Logger LOG = Loggers.of(Member.class);
 
   /** A listener for changes that concern other components. */
   interface Listener {

@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.MembershipInput;
 import dev.converge.engine.membership.MembershipMessage;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.frontier.Frontiers;
 import dev.converge.pekko.membership.frontier.LogSummary;
 import dev.converge.pekko.types.EventRecord;
@@ -13,11 +14,10 @@ import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The interpretation of log rows' contents for a member of the set. */
 final class MembershipRecords {
-  private static final Logger LOG = LoggerFactory.getLogger(MembershipRecords.class);
+  private static final Logger LOG = Loggers.of(MembershipRecords.class);
 
   private final MembershipContext context;
   private final LogSummary summary;

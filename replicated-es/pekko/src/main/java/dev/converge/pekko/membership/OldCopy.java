@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.LifecycleInput;
 import dev.converge.engine.membership.Quorum;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.types.WireException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Handles a database that may be an outdated copy, as after a failover to a lagging standby. If a
@@ -25,7 +25,7 @@ final class OldCopy {
   /** Long enough for a handshake with the reachable peers. */
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
-  private static final Logger LOG = LoggerFactory.getLogger(OldCopy.class);
+  private static final Logger LOG = Loggers.of(OldCopy.class);
 
   private final MembershipContext context;
   private final Consumer<LifecycleInput> stays;

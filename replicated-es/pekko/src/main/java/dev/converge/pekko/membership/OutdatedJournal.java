@@ -3,6 +3,7 @@ package dev.converge.pekko.membership;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.types.WireException;
 import java.util.Map;
 import java.util.Set;
@@ -12,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A member of whose log a peer has another version. It stops writing, voting and exchanging rows,
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * fork; without such a row, it still counts until it has met the peer itself. Runs on the loop.
  */
 final class OutdatedJournal {
-  private static final Logger LOG = LoggerFactory.getLogger(OutdatedJournal.class);
+  private static final Logger LOG = Loggers.of(OutdatedJournal.class);
 
   private final MembershipContext context;
   private final Epochs epochs;

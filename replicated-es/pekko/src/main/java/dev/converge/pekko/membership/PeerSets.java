@@ -1,6 +1,7 @@
 package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import java.util.Collection;
@@ -13,7 +14,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The replica set to which each peer belongs. A peer is <em>foreign</em> if that is neither this
@@ -25,7 +25,7 @@ final class PeerSets {
   static final String STATE = "foreign-peers";
 
   private static final int FORMAT_VERSION = 1;
-  private static final Logger LOG = LoggerFactory.getLogger(PeerSets.class);
+  private static final Logger LOG = Loggers.of(PeerSets.class);
 
   private final MembershipContext context;
   private final Set<String> configured;

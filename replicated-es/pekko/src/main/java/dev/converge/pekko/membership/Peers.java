@@ -2,6 +2,7 @@ package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.Roster;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.codec.Message;
 import dev.converge.pekko.membership.codec.NodeDescription;
 import dev.converge.pekko.membership.codec.VersionedReader;
@@ -15,13 +16,12 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The peers that this node has met, with their status and addresses. */
 final class Peers {
   private static final String STATE = "addresses";
   private static final int FORMAT_VERSION = 1;
-  private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
+  private static final Logger LOG = Loggers.of(Peers.class);
 
   private final MembershipContext context;
   private final TreeSet<String> configured;

@@ -2,6 +2,7 @@ package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.JoinRecord;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.membership.frontier.LogSummary;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A suspended member's side of reopening its log; see rule 17 in replicated-es/PROOFS.md. The
@@ -31,7 +31,7 @@ final class Reopening {
   private static final int FORMAT_VERSION = 1;
   private static final int REMEMBERED = 16;
   private static final long NONE = -1;
-  private static final Logger LOG = LoggerFactory.getLogger(Reopening.class);
+  private static final Logger LOG = Loggers.of(Reopening.class);
 
   /**
    * The stored state.

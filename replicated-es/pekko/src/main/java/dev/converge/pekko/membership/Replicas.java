@@ -8,6 +8,7 @@ import dev.converge.engine.membership.ReplicaLifecycle;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.LinkSide;
@@ -30,7 +31,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One node's part in the replica set: who is a member, what is final, whether this node may write,
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * blocks. Stages complete on the loop.
  */
 public final class Replicas implements ReplicaState {
-  private static final Logger LOG = LoggerFactory.getLogger(Replicas.class);
+  private static final Logger LOG = Loggers.of(Replicas.class);
 
   private final MembershipContext context;
   private final Incarnation incarnation;

@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.membership.frontier.LogSummary;
@@ -17,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The way back for a replica whose log is closed; see rule 17 in replicated-es/PROOFS.md. Until a
@@ -47,7 +47,7 @@ final class Resumption {
   /** A successor that never gets close under load is admitted all the same. */
   private static final int MAX_CATCH_UP_ROUNDS = 5;
 
-  private static final Logger LOG = LoggerFactory.getLogger(Resumption.class);
+  private static final Logger LOG = Loggers.of(Resumption.class);
 
   /** A listener for the end of this incarnation. */
   interface Listener {

@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.replication.LinkSide;
@@ -20,7 +21,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The remedy for {@linkplain PeerSets foreign peers}: one side ends its incarnation, and the next
@@ -34,7 +34,7 @@ final class SetMove {
   static final String STATE = "left-set";
 
   private static final int FORMAT_VERSION = 1;
-  private static final Logger LOG = LoggerFactory.getLogger(SetMove.class);
+  private static final Logger LOG = Loggers.of(SetMove.class);
 
   private final MembershipContext context;
   private final PeerSets sets;

@@ -11,6 +11,7 @@ import dev.converge.engine.membership.MembershipInput;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
@@ -25,7 +26,6 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The way back to writing for a replica that may have lost the end of its log and cannot reach a
@@ -52,7 +52,7 @@ final class Succession {
   /** The format version of a founder's choice, which is replaced when the founder takes over. */
   private static final int FOUNDS = 2;
 
-  private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
+  private static final Logger LOG = Loggers.of(Succession.class);
 
   /**
    * The stored choice of a successor. It is stored before it is proposed, so that an earlier copy

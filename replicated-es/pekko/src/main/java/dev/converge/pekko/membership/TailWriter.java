@@ -6,6 +6,7 @@ import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.membership.EventRecoveryPlan;
 import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.TailReader.Unit;
 import dev.converge.pekko.replication.LostWrite;
 import dev.converge.pekko.replication.LostWrite.Dependence;
@@ -33,7 +34,6 @@ import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes the lost events of one former incarnation again: entities in parallel, and the events of
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * escrows of a blocked batch return without it. Confined to the loop.
  */
 final class TailWriter {
-  private static final Logger LOG = LoggerFactory.getLogger(TailWriter.class);
+  private static final Logger LOG = Loggers.of(TailWriter.class);
   private static final Duration AFTER_ERROR = Duration.ofSeconds(1);
   private static final int ATTEMPTS = 3;
 

@@ -2,10 +2,10 @@ package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The position after which the local log may differ from the members' copy. Any start may be from
@@ -20,7 +20,7 @@ final class UnconfirmedRows {
   static final long NONE = Long.MAX_VALUE;
 
   private static final int FORMAT_VERSION = 1;
-  private static final Logger LOG = LoggerFactory.getLogger(UnconfirmedRows.class);
+  private static final Logger LOG = Loggers.of(UnconfirmedRows.class);
 
   private final MembershipContext context;
   private long after;

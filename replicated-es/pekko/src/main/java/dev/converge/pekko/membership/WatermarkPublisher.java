@@ -1,12 +1,12 @@
 package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.pekko.logging.Loggers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Publishes a new watermark whenever a stored event is later than the newest one, at most once per
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class WatermarkPublisher {
   private static final Duration AFTER_ERROR = Duration.ofSeconds(1);
   private static final Duration AFTER_COMMAND = Duration.ofMillis(1);
-  private static final Logger LOG = LoggerFactory.getLogger(WatermarkPublisher.class);
+  private static final Logger LOG = Loggers.of(WatermarkPublisher.class);
 
   private final MembershipContext context;
   private final Runnable onPublished;

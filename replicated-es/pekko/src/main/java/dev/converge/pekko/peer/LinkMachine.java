@@ -3,6 +3,7 @@ package dev.converge.pekko.peer;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.replication.LinkSide;
 import dev.converge.pekko.replication.LinkSide.AskHandler;
 import dev.converge.pekko.replication.MembershipSide;
@@ -24,7 +25,6 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
@@ -44,7 +44,7 @@ import org.slf4j.spi.LoggingEventBuilder;
  * <p>Single-threaded. The clock is a source of monotonic milliseconds.
  */
 final class LinkMachine {
-  private static final Logger LOG = LoggerFactory.getLogger(LinkMachine.class);
+  private static final Logger LOG = Loggers.of(LinkMachine.class);
 
   /** A 0.7.0 peer that holds back its upgrade states an old format until it has heard this node. */
   private static final long INCOMPATIBLE_GRACE_MILLIS = 2_000;

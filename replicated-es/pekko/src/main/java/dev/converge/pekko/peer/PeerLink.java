@@ -3,6 +3,7 @@ package dev.converge.pekko.peer;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.replication.LinkSide;
 import dev.converge.pekko.replication.MembershipSide;
 import dev.converge.pekko.replication.PeerClock;
@@ -39,7 +40,6 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A node's link to its peers: sends the local log to each, stores their logs, and carries the
@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
  * and {@link #reports} may be called on any thread.
  */
 public final class PeerLink implements LinkSide, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
+  private static final Logger LOG = Loggers.of(PeerLink.class);
 
   /** The most distinct reports kept of each kind. */
   private static final int REPORTS_EACH = 25;

@@ -1,12 +1,12 @@
 package dev.converge.pekko.postgres;
 
+import dev.converge.pekko.logging.Loggers;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.sql.Connection;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.PGStream;
 import org.postgresql.core.QueryExecutorBase;
-import org.slf4j.LoggerFactory;
 
 /** Access to the socket of a connection, which the driver does not offer. */
 final class DriverSocket {
@@ -21,7 +21,7 @@ final class DriverSocket {
           .getSocket()
           .setSoLinger(true, 0);
     } catch (ReflectiveOperationException | IOException | RuntimeException e) {
-      LoggerFactory.getLogger(DriverSocket.class).debug("cannot reach the driver's socket", e);
+      Loggers.of(DriverSocket.class).debug("cannot reach the driver's socket", e);
     }
   }
 }

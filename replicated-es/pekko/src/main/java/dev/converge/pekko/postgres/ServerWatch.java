@@ -1,5 +1,6 @@
 package dev.converge.pekko.postgres;
 
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.postgres.Session.Wait;
 import dev.converge.pekko.postgres.SessionSettings.ServerProcess;
 import dev.converge.pekko.threads.ThreadScheduler;
@@ -18,7 +19,6 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The observer of all connections of this JVM to one address. A timeout cannot tell a long
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>It has a thread only while there are connections. Thread-safe.
  */
 final class ServerWatch {
-  private static final Logger LOG = LoggerFactory.getLogger(ServerWatch.class);
+  private static final Logger LOG = Loggers.of(ServerWatch.class);
 
   static final Duration STALL = Duration.ofMillis(1_500);
   static final int RESPONSE_MILLIS = 5_000;

@@ -5,6 +5,7 @@ import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.TypeCodecs;
 import dev.converge.pekko.WriteOutcomeUnknownException;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.remote.CommandQueues.Queued;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.types.ReplyRefs;
@@ -25,7 +26,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs commands that have an {@code ActorRef} at another worker. The reference stays with the
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>For Converge's own modules; not part of the API.
  */
 public final class ReplyRelay<C> {
-  private static final Logger LOG = LoggerFactory.getLogger(ReplyRelay.class);
+  private static final Logger LOG = Loggers.of(ReplyRelay.class);
 
   private static final Wire<Throwable> FAILURE =
       new Wire<>(WireFailures::write, WireFailures::read);

@@ -1,5 +1,6 @@
 package dev.converge.pekko.threads;
 
+import dev.converge.pekko.logging.Loggers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,7 +15,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A scheduler on the system's clock, with daemon threads of its own. The JDK's executors hide what
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>After a shutdown, {@link #execute} throws, and delayed tasks are dropped. Thread-safe.
  */
 public final class ThreadScheduler extends ScheduledThreadPoolExecutor implements Scheduler {
-  private static final Logger LOG = LoggerFactory.getLogger(ThreadScheduler.class);
+  private static final Logger LOG = Loggers.of(ThreadScheduler.class);
 
   private final String name;
   private final long origin;

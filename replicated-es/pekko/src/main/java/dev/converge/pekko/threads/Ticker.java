@@ -1,17 +1,17 @@
 package dev.converge.pekko.threads;
 
+import dev.converge.pekko.logging.Loggers;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the periodic tasks of many owners from one timer, because waking a thread costs more than an
  * idle task does. The timer exists only while there are tasks. Thread-safe.
  */
 public final class Ticker {
-  private static final Logger LOG = LoggerFactory.getLogger(Ticker.class);
+  private static final Logger LOG = Loggers.of(Ticker.class);
 
   private final UnaryOperator<Runnable> timer;
   private final List<Runnable> tasks = new CopyOnWriteArrayList<>();

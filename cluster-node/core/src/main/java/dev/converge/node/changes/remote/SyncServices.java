@@ -2,6 +2,7 @@ package dev.converge.node.changes.remote;
 
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.region.CallException;
 import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.remote.ErrorMapping;
@@ -12,11 +13,10 @@ import dev.converge.pekko.remote.WireFailures;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The errors and intervals that the gateway's services at the hosts of partitions share. */
 public final class SyncServices {
-  private static final Logger LOG = LoggerFactory.getLogger(SyncServices.class);
+  private static final Logger LOG = Loggers.of(SyncServices.class);
 
   /** How long a host holds a poll. It bounds the time in which the loss of a host is noticed. */
   public static final Duration POLL_WAIT = Duration.ofSeconds(3);

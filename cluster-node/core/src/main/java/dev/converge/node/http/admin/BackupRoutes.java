@@ -11,6 +11,7 @@ import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.message.MediaTypes;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Daemon;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -24,7 +25,6 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.StreamConverters;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves {@code GET /v1/backup}: all data of the node in the format of {@link NodeBackup}, streamed
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * reachable peers. A partition that is closed or still joining gives 503.
  */
 final class BackupRoutes {
-  private static final Logger LOG = LoggerFactory.getLogger(BackupRoutes.class);
+  private static final Logger LOG = Loggers.of(BackupRoutes.class);
 
   /** Shorter than the time for which the journal defers compaction for a full read. */
   private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(2);

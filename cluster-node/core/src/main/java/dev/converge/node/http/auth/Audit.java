@@ -9,6 +9,7 @@ import dev.converge.node.json.Json;
 import dev.converge.node.load.RateLimit;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
+import dev.converge.pekko.logging.Loggers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes the audit log: a line of JSON for each request that requires at least the configured role,
@@ -38,7 +38,7 @@ public final class Audit {
   private final RateLimit refusals = new RateLimit(Duration.ofSeconds(1), MOST_REFUSALS);
 
   public Audit(AuditLevel level) {
-    this(level, LoggerFactory.getLogger(LOGGER)::info);
+    this(level, Loggers.of(LOGGER)::info);
   }
 
   Audit(AuditLevel level, Consumer<String> log) {

@@ -8,15 +8,15 @@ import dev.converge.node.security.access.ProviderUsers;
 import dev.converge.node.security.access.TokensFile;
 import dev.converge.node.security.jwt.JwtCredentials;
 import dev.converge.node.security.jwt.JwtRules;
+import dev.converge.pekko.logging.Loggers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The callers that a node's configuration names, and the warnings about it. Thread-safe. */
 final class ConfiguredCallers {
-  private static final Logger LOG = LoggerFactory.getLogger(ConfiguredCallers.class);
+  private static final Logger LOG = Loggers.of(ConfiguredCallers.class);
 
   private final NodeConfig node;
   private final JwtRules rules;

@@ -9,6 +9,7 @@ import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.Json;
 import dev.converge.node.load.RateLimit;
+import dev.converge.pekko.logging.Loggers;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -16,7 +17,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Prevents pages of other origins in an operator's browser from reading from or writing to the
@@ -38,7 +38,7 @@ public final class OriginGuard {
           new HttpHeader("Access-Control-Expose-Headers", "*"),
           new HttpHeader("Access-Control-Max-Age", "7200"));
 
-  private static final Logger LOG = LoggerFactory.getLogger(OriginGuard.class);
+  private static final Logger LOG = Loggers.of(OriginGuard.class);
   private static final int LONGEST_ORIGIN = 200;
 
   /** Bounds the log: a refused client retries, and anybody can send any origin. */

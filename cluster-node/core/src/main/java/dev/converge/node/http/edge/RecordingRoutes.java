@@ -11,6 +11,7 @@ import dev.converge.node.http.message.Body;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.message.MediaTypes;
 import dev.converge.node.recording.Recorder;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Daemon;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -23,11 +24,10 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.StreamConverters;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** {@code GET /v1/recording}: the sync traffic of this node from now on; see {@link Recorder}. */
 final class RecordingRoutes {
-  private static final Logger LOG = LoggerFactory.getLogger(RecordingRoutes.class);
+  private static final Logger LOG = Loggers.of(RecordingRoutes.class);
   private static final int MOST_SECONDS = 3_600;
   private static final int MOST_WRITES = 100_000;
   private static final int AT_ONCE = 4;

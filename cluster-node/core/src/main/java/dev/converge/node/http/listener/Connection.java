@@ -1,6 +1,7 @@
 package dev.converge.node.http.listener;
 
 import dev.converge.node.http.message.HttpResponse;
+import dev.converge.pekko.logging.Loggers;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -21,14 +22,13 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The life of one client's connection: whether it is idle, and how it closes between two requests.
  * Confined to the connection's thread, except where stated.
  */
 final class Connection extends ChannelInboundHandlerAdapter {
-  private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+  private static final Logger LOG = Loggers.of(Connection.class);
 
   /** Lets a flood of unused connections displace its own, and not those that clients work with. */
   private static final long UNUSED_HEAD_START = Duration.ofMinutes(1).toNanos();

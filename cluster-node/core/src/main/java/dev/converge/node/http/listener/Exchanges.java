@@ -6,6 +6,7 @@ import dev.converge.node.http.message.Body;
 import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.http.message.HttpResponse;
+import dev.converge.pekko.logging.Loggers;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -27,7 +28,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves the requests of an HTTP/1.1 connection in order, or the one of an HTTP/2 stream. The next
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * is not served. Confined to the connection's thread.
  */
 final class Exchanges extends ChannelInboundHandlerAdapter {
-  private static final Logger LOG = LoggerFactory.getLogger(Exchanges.class);
+  private static final Logger LOG = Loggers.of(Exchanges.class);
 
   private static final HttpHeader KEEP_ALIVE = new HttpHeader("Connection", "keep-alive");
 

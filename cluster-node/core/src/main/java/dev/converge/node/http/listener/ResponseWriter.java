@@ -4,6 +4,7 @@ import dev.converge.node.http.message.Body;
 import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.message.MediaTypes;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.ScalaStages;
 import io.netty.buffer.Unpooled;
@@ -36,11 +37,10 @@ import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Writes responses to connections, streamed bodies as fast as their clients read. Thread-safe. */
 final class ResponseWriter {
-  private static final Logger LOG = LoggerFactory.getLogger(ResponseWriter.class);
+  private static final Logger LOG = Loggers.of(ResponseWriter.class);
 
   private static final AsciiString SERVER = AsciiString.cached("Server");
   private static final AsciiString DATE = AsciiString.cached("Date");

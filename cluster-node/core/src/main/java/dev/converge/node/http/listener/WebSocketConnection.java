@@ -7,6 +7,7 @@ import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.message.WebSocket;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Failures;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -43,7 +44,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A connection after its upgrade to a WebSocket. It reads only as fast as its listener takes parts,
@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
  */
 final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFrame>
     implements WebSocket {
-  private static final Logger LOG = LoggerFactory.getLogger(WebSocketConnection.class);
+  private static final Logger LOG = Loggers.of(WebSocketConnection.class);
 
   /** The constant of RFC 6455, 1.3. */
   private static final String GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";

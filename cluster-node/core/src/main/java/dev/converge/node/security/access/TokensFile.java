@@ -1,5 +1,6 @@
 package dev.converge.node.security.access;
 
+import dev.converge.pekko.logging.Loggers;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -11,7 +12,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The tokens of a file that may change at any time. The file is reloaded on use, at most once a
@@ -21,7 +21,7 @@ public final class TokensFile implements Credentials {
   /** The longest that a token stays valid after its removal from the file. */
   public static final Duration RELOAD = Duration.ofSeconds(1);
 
-  private static final Logger LOG = LoggerFactory.getLogger(TokensFile.class);
+  private static final Logger LOG = Loggers.of(TokensFile.class);
 
   private final Path file;
   private volatile Tokens tokens;

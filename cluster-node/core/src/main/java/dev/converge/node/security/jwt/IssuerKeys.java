@@ -15,6 +15,7 @@ import dev.converge.node.config.JwtConfig;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.CaCertificates;
+import dev.converge.pekko.logging.Loggers;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -24,7 +25,6 @@ import java.util.Optional;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Fetches an issuer's keys from the address in its discovery document (OpenID Connect Discovery
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * keys.
  */
 final class IssuerKeys implements JWKSetSource<SecurityContext> {
-  private static final Logger LOG = LoggerFactory.getLogger(IssuerKeys.class);
+  private static final Logger LOG = Loggers.of(IssuerKeys.class);
   private static final int CONNECT_MILLIS = 2_000;
   private static final int READ_MILLIS = 5_000;
   private static final int MAX_BYTES = 1 << 20;

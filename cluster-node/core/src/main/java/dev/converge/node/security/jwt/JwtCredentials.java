@@ -19,6 +19,7 @@ import dev.converge.node.config.JwtConfig;
 import dev.converge.node.security.access.Credentials;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Token;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Daemon;
 import java.nio.ByteBuffer;
 import java.security.Key;
@@ -32,7 +33,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Authenticates JSON Web Tokens (RFC 7519) of one issuer for one audience, signed with one of the
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * minute, and are kept while the issuer is unreachable. Thread-safe.
  */
 public final class JwtCredentials implements Credentials {
-  private static final Logger LOG = LoggerFactory.getLogger(JwtCredentials.class);
+  private static final Logger LOG = Loggers.of(JwtCredentials.class);
 
   /** The asymmetric algorithms, with which a verifier cannot create tokens. */
   private static final Set<JWSAlgorithm> ALGORITHMS =

@@ -35,6 +35,7 @@ import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.memory.DecodedSize;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.types.Keys;
@@ -52,14 +53,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Encodes entity states for devices. An entity that many devices follow is read and encoded once
  * for each change, and recent versions are kept as the bases of patches. Thread-safe.
  */
 final class EncodedStates {
-  private static final Logger LOG = LoggerFactory.getLogger(EncodedStates.class);
+  private static final Logger LOG = Loggers.of(EncodedStates.class);
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
   /** What {@link FrameCodec} reads, less the levels of the message around a patch. */

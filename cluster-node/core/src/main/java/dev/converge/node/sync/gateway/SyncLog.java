@@ -4,17 +4,17 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.node.sync.session.OpenSession;
+import dev.converge.pekko.logging.Loggers;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /** The log of sessions. Each line has the session's id, which the device logs too. */
 final class SyncLog {
   /** The manual gives this name. */
-  private static final Logger LOG = LoggerFactory.getLogger("dev.converge.node.sync.Gateway");
+  private static final Logger LOG = Loggers.of("dev.converge.node.sync.Gateway");
 
   private static final int LONGEST = 300;
 

@@ -38,6 +38,7 @@ import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.WriteLevel;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,14 +52,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Validates the writes of devices one by one, and runs the valid ones, with a concurrent {@link
  * WriteChain} for each entity. Thread-safe.
  */
 final class WriteValidator {
-  private static final Logger LOG = LoggerFactory.getLogger(WriteValidator.class);
+  private static final Logger LOG = Loggers.of(WriteValidator.class);
 
   /** The longest that a command waits for its author's context and for its commit. */
   private static final Duration LIMIT = Duration.ofSeconds(3);

@@ -5,6 +5,7 @@ import dev.converge.engine.fold.UserCode;
 import dev.converge.node.entity.GuardedType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.logging.Loggers;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,11 +17,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The entity types that devices may have and write. Thread-safe. */
 public final class DeviceTypes {
-  private static final Logger LOG = LoggerFactory.getLogger(DeviceTypes.class);
+  private static final Logger LOG = Loggers.of(DeviceTypes.class);
 
   private final Map<String, HostedType<?, ?, ?>> types = new HashMap<>();
   private final Map<String, Integer> versions = new ConcurrentHashMap<>();

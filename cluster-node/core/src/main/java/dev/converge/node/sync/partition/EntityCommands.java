@@ -38,6 +38,7 @@ import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.StaleContextException;
 import dev.converge.pekko.WriteLevelNotReachedException;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Failures;
 import java.util.List;
 import java.util.Optional;
@@ -48,11 +49,10 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Submits a device's write to its entity, and converts the outcome into a verdict. Thread-safe. */
 public final class EntityCommands implements Commands {
-  private static final Logger LOG = LoggerFactory.getLogger(EntityCommands.class);
+  private static final Logger LOG = Loggers.of(EntityCommands.class);
 
   /** The rule of a refusal by the type's command handler. */
   public static final String COMMAND = "command";

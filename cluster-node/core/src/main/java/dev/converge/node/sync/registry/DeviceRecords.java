@@ -10,6 +10,7 @@ import dev.converge.pekko.Partition;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -18,11 +19,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The entries of the {@link DeviceRegistry} in one partition. Thread-safe; nothing blocks. */
 public final class DeviceRecords {
-  private static final Logger LOG = LoggerFactory.getLogger(DeviceRegistry.class);
+  private static final Logger LOG = Loggers.of(DeviceRegistry.class);
 
   /** The most cached entries of all partitions together. */
   private static final int CACHED = 100_000;

@@ -12,6 +12,7 @@ import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.sync.MqttProvider;
 import dev.converge.node.sync.gateway.Gateway;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.nio.file.Path;
@@ -23,14 +24,13 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a node connected to its MQTT broker. An unreachable broker affects only the devices that
  * use it. Thread-safe.
  */
 final class MqttGateway implements MqttProvider.Connection {
-  private static final Logger LOG = LoggerFactory.getLogger(MqttGateway.class);
+  private static final Logger LOG = Loggers.of(MqttGateway.class);
   private static final Duration TICK = Duration.ofSeconds(1);
 
   /** Short, as the broker deals new devices to a dead gateway until it notices. */

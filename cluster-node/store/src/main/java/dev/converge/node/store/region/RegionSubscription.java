@@ -1,19 +1,19 @@
 package dev.converge.node.store.region;
 
 import dev.converge.node.store.DistributedData;
+import dev.converge.pekko.logging.Loggers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A subscription on a worker to a key or a prefix. The {@link SubscriptionFollower} of each of its
  * partitions feeds it.
  */
 final class RegionSubscription implements DistributedData.Subscription {
-  private static final Logger LOG = LoggerFactory.getLogger(RegionSubscription.class);
+  private static final Logger LOG = Loggers.of(RegionSubscription.class);
 
   /** The key, or the prefix. */
   final String name;

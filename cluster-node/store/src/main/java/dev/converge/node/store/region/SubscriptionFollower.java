@@ -3,6 +3,7 @@ package dev.converge.node.store.region;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.StoreWire;
 import dev.converge.node.store.share.ChangeLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.remote.Service;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Feeds a worker's subscriptions from one partition. A long poll returns the names of the changed
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe; the state is confined to the executor.
  */
 final class SubscriptionFollower implements Subscription.Subscriber {
-  private static final Logger LOG = LoggerFactory.getLogger(SubscriptionFollower.class);
+  private static final Logger LOG = Loggers.of(SubscriptionFollower.class);
   private static final Duration POLL = Duration.ofSeconds(10);
 
   /** Changes that follow each other more closely are reported together. */

@@ -15,6 +15,7 @@ import dev.converge.pekko.entity.EntityResources;
 import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.entity.Outcomes;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.types.Keys;
 import java.time.Duration;
@@ -29,7 +30,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Looks up an event's outcome and calls its hook, with a timeout. Hooks run on threads of their
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 final class HookCalls {
   static final String TIMEOUT_SETTING = "converge.entities.hook-timeout";
 
-  private static final Logger LOG = LoggerFactory.getLogger(HookCalls.class);
+  private static final Logger LOG = Loggers.of(HookCalls.class);
 
   private final EntityRuntime runtime;
   private final HookGroup group;

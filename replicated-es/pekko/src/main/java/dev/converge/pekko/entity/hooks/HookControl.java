@@ -2,6 +2,7 @@ package dev.converge.pekko.entity.hooks;
 
 import dev.converge.pekko.entity.ChangeReceiver;
 import dev.converge.pekko.entity.EntityRuntime;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.types.Keys;
 import java.time.Duration;
 import java.util.List;
@@ -11,11 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The failing hooks of all logs that a node runs, by entity key; see FinalHooks. Thread-safe. */
 public final class HookControl {
-  private static final Logger LOG = LoggerFactory.getLogger(HookControl.class);
+  private static final Logger LOG = Loggers.of(HookControl.class);
 
   /** A call that waits for longer than this depends on a failing call or on a lost node. */
   private static final Duration HELD_UP = ReactionOrder.GRACE.plusSeconds(2);

@@ -11,6 +11,7 @@ import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.entity.HookRunner;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.wire.LogRow;
 import java.time.Duration;
@@ -28,11 +29,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The hooks and reactions of a partition, with one {@link Hooks} for each group. Thread-safe. */
 public final class HookGroups implements HookRunner {
-  private static final Logger LOG = LoggerFactory.getLogger(HookGroups.class);
+  private static final Logger LOG = Loggers.of(HookGroups.class);
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration STORE_LIMIT = Duration.ofSeconds(10);
 

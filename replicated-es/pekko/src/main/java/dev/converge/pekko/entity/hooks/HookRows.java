@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.entity.hooks.HookQueue.Entry;
 import dev.converge.pekko.entity.hooks.RetrySchedule.Retry;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.types.WireException;
@@ -16,11 +17,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads the events of one log that need a hook. All methods but {@link #entry} block. */
 final class HookRows {
-  private static final Logger LOG = LoggerFactory.getLogger(HookRows.class);
+  private static final Logger LOG = Loggers.of(HookRows.class);
   private static final int LOG_PAGE = 500;
   private static final long LOG_PAGE_BYTES = 1L << 20;
   private static final int ENTITY_PAGE = 20;

@@ -6,6 +6,7 @@ import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.entity.hooks.HookLedger.Report;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.replication.PeerRequests;
 import dev.converge.pekko.types.WireException;
 import dev.converge.pekko.wire.CborRecords;
@@ -24,7 +25,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the hooks of one {@link HookGroup} for this node's log, for those of the members that it
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 final class Hooks {
-  private static final Logger LOG = LoggerFactory.getLogger(Hooks.class);
+  private static final Logger LOG = Loggers.of(Hooks.class);
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final Duration ENTITY_LIMIT = Duration.ofSeconds(1);
   private static final int TICKS_PER_EXCHANGE = 5;

@@ -5,6 +5,7 @@ import dev.converge.pekko.entity.EntityResources;
 import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.entity.hooks.HookQueue.Entry;
 import dev.converge.pekko.entity.hooks.RetrySchedule.Retry;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.types.Keys;
@@ -16,7 +17,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Calls the hooks of one group for the events of one origin's log, and stores the progress: the
@@ -28,7 +28,7 @@ final class OriginHooks {
 
   static final int MAX_CALLS = EntityResources.HOOK_CALLS - MAX_RETRIES;
 
-  private static final Logger LOG = LoggerFactory.getLogger(OriginHooks.class);
+  private static final Logger LOG = Loggers.of(OriginHooks.class);
 
   private final EntityRuntime runtime;
   private final ReplicaId origin;

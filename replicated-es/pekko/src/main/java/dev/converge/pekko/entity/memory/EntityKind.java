@@ -7,6 +7,7 @@ import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.SingleWriter;
 import dev.converge.pekko.SnapshotStates;
 import dev.converge.pekko.StaleCommands;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.snapshot.SnapshotCodec;
 import dev.converge.pekko.types.BuiltInEntity;
 import dev.converge.pekko.value.GuardedModel;
@@ -14,7 +15,6 @@ import dev.converge.pekko.value.HandlerChecks;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An entity type with what the code of its entities determines: the event schema and the snapshot
@@ -35,7 +35,7 @@ public record EntityKind<C, E, S>(
     @Nullable SnapshotStates<S> states,
     boolean isBuiltIn,
     Consumer<String> warnings) {
-  private static final Logger LOG = LoggerFactory.getLogger(EntityKind.class);
+  private static final Logger LOG = Loggers.of(EntityKind.class);
 
   public static <C, E, S> EntityKind<C, E, S> of(
       EntityType<C, E, S> type, ReplicatedEntity<C, E, S> entity) {

@@ -18,6 +18,7 @@ import dev.converge.engine.replica.EntityFrontier;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.engine.sync.AdmitResult;
 import dev.converge.engine.sync.SyncLimits;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.memory.DecodedSize;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.EntitySnapshot;
@@ -35,7 +36,6 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An entity's events in a node's memory: the engine's replica, the log and journal positions of
@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * @param <E> the event type
  */
 public final class EntityMemory<S, E> {
-  private static final Logger LOG = LoggerFactory.getLogger(EntityMemory.class);
+  private static final Logger LOG = Loggers.of(EntityMemory.class);
 
   /** The estimated heap of a live entity without state or events: actor, inbox and indexes. */
   public static final long BASE_BYTES = 6 << 10;

@@ -7,6 +7,7 @@ import dev.converge.engine.fold.FoldRules;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.Upcaster;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.snapshot.SnapshotCodec;
 import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.types.Keys;
@@ -20,7 +21,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The versioned encoding of a type's payloads. Immutable.
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * @param <E> the events
  */
 public final class Schema<E> implements SnapshotCodec.Payloads<E> {
-  private static final Logger LOG = LoggerFactory.getLogger(Schema.class);
+  private static final Logger LOG = Loggers.of(Schema.class);
 
   /** The types for which an unknown property has been logged. */
   private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();

@@ -7,6 +7,7 @@ import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.replication.PeerRequests;
 import dev.converge.pekko.types.WireException;
 import dev.converge.pekko.wire.CborRecords;
@@ -19,11 +20,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Replaces an entity's damaged rows with copies from peers, and serves copies to peers. */
 final class DamagedRowRepair {
-  private static final Logger LOG = LoggerFactory.getLogger(DamagedRowRepair.class);
+  private static final Logger LOG = Loggers.of(DamagedRowRepair.class);
   private static final String TOPIC = "row";
   private static final Duration LIMIT = Duration.ofSeconds(10);
 

@@ -22,6 +22,7 @@ import dev.converge.pekko.entity.storage.FastPath;
 import dev.converge.pekko.entity.storage.OptionalSteps;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.history.StoredSnapshot;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.replication.PeerRequests;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.SnapshotHeader;
@@ -43,14 +44,13 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The maintenance of a partition's entities: compares their states with those of peers, repairs
  * them, and reports their status.
  */
 public final class EntityMaintenance {
-  private static final Logger LOG = LoggerFactory.getLogger(EntityMaintenance.class);
+  private static final Logger LOG = Loggers.of(EntityMaintenance.class);
   private static final String TOPIC = "state-hash";
   private static final Duration LIMIT = Duration.ofSeconds(10);
 

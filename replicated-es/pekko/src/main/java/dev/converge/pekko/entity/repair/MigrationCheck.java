@@ -12,19 +12,19 @@ import dev.converge.pekko.entity.storage.EntityStorage;
 import dev.converge.pekko.entity.storage.OptionalSteps;
 import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.journal.history.StoredSnapshot;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.snapshot.SnapshotHeader;
 import dev.converge.pekko.types.WireException;
 import java.util.Collection;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a node from starting without a migration that a compacted entity needs, so that a rolling
  * deploy stops at its first node. Blocks on the database.
  */
 public final class MigrationCheck {
-  private static final Logger LOG = LoggerFactory.getLogger(MigrationCheck.class);
+  private static final Logger LOG = Loggers.of(MigrationCheck.class);
   private static final int PAGE = 1_000;
 
   private MigrationCheck() {}

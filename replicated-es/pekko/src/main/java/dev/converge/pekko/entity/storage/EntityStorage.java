@@ -12,6 +12,7 @@ import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.history.StoredSnapshot;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.memory.DecodedSize;
 import dev.converge.pekko.snapshot.CheckpointStore;
 import dev.converge.pekko.snapshot.EntitySnapshot;
@@ -33,7 +34,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import scala.concurrent.BlockContext;
 
 /**
@@ -41,7 +41,7 @@ import scala.concurrent.BlockContext;
  * errors unchanged.
  */
 public final class EntityStorage<S, E> {
-  private static final Logger LOG = LoggerFactory.getLogger(EntityStorage.class);
+  private static final Logger LOG = Loggers.of(EntityStorage.class);
   private static final int PAGE = 100;
   private static final long PAGE_BYTES = 512 << 10;
 

@@ -10,6 +10,7 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.types.WireException;
 import java.util.List;
@@ -18,7 +19,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -39,7 +39,7 @@ public enum FastPath {
   MARK_READ("read a snapshot"),
   MARK_WRITE("store a snapshot");
 
-  private static final Logger LOG = LoggerFactory.getLogger(FastPath.class);
+  private static final Logger LOG = Loggers.of(FastPath.class);
 
   /**
    * The failures of load, storage, data and the application's code, which say nothing of a path.

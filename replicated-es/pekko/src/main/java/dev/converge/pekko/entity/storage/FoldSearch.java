@@ -8,6 +8,7 @@ import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.storage.HistoryFold.Position;
 import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.journal.history.StoredSnapshot;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.memory.DecodedSize;
 import dev.converge.pekko.snapshot.EntitySnapshot;
 import dev.converge.pekko.wire.CborRecords;
@@ -21,7 +22,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the newest snapshot from which an entity can be folded, by trying them. Snapshots are not
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Single-threaded; blocks on the database.
  */
 final class FoldSearch<S, E> {
-  private static final Logger LOG = LoggerFactory.getLogger(FoldSearch.class);
+  private static final Logger LOG = Loggers.of(FoldSearch.class);
 
   /** A fold from one snapshot. */
   interface Attempt<S, E> {

@@ -7,6 +7,7 @@ import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.journal.history.StoredSnapshot;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.snapshot.EntitySnapshot;
 import dev.converge.pekko.snapshot.SnapshotCodec;
 import dev.converge.pekko.snapshot.SnapshotHeader;
@@ -20,14 +21,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides where a fold may start when the newest snapshots do not serve. A snapshot is a cache
  * while the journal has the events that it covers, and their only copy after compaction.
  */
 public final class FoldStart {
-  private static final Logger LOG = LoggerFactory.getLogger(FoldStart.class);
+  private static final Logger LOG = Loggers.of(FoldStart.class);
 
   /** The names and revisions of the types for which a conversion has been logged. */
   private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();

@@ -6,6 +6,7 @@ import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.journal.FencedException;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.types.Keys;
 import java.time.Duration;
@@ -19,7 +20,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the steps that write or read an entity's snapshots and caches, so that their failure cannot
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * entity's type: one for its code, and one for the database. A node has one instance. Thread-safe.
  */
 public final class OptionalSteps {
-  private static final Logger LOG = LoggerFactory.getLogger(OptionalSteps.class);
+  private static final Logger LOG = Loggers.of(OptionalSteps.class);
 
   /**
    * A database recovers without a restart, so its warning ends this long after the last failure.

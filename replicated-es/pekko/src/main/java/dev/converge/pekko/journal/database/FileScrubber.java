@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal.database;
 
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.platform.DurableFiles;
 import dev.converge.pekko.threads.SerialExecutor;
 import java.io.IOException;
@@ -15,7 +16,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Removes what deleted and overwritten rows have left in an SQLite file and its write-ahead log,
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * clears {@link UnusedBytes}. Thread-safe.
  */
 public final class FileScrubber implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(FileScrubber.class);
+  private static final Logger LOG = Loggers.of(FileScrubber.class);
 
   /** The pause after a chunk as a multiple of its duration: writers keep 90 % of the time. */
   private static final int PAUSE_FACTOR = 9;

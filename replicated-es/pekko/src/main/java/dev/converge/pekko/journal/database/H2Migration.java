@@ -1,6 +1,7 @@
 package dev.converge.pekko.journal.database;
 
 import dev.converge.pekko.journal.database.Backend.Schema;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.platform.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +15,6 @@ import java.util.Properties;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Prepares an SQLite file before it is opened: creates it, or migrates the whole H2 file that it
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>The H2 file is only read. Blocks; O(rows), with the memory of a row.
  */
 final class H2Migration {
-  private static final Logger LOG = LoggerFactory.getLogger(H2Migration.class);
+  private static final Logger LOG = Loggers.of(H2Migration.class);
   private static final long MEGABYTE = 1 << 20;
 
   /** The names of a node's H2 files, which are converted one after the other. */

@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal.database;
 
+import dev.converge.pekko.logging.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,6 @@ import org.h2.engine.SessionLocal;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.mvstore.FileStore;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Copies the rows of an H2 file, which is not changed, into the tables of a new SQLite file. No
@@ -29,7 +29,7 @@ final class H2RowCopier {
   /** The extension that H2 adds to the name of a database. */
   static final String ENDING = ".mv.db";
 
-  private static final Logger LOG = LoggerFactory.getLogger(H2RowCopier.class);
+  private static final Logger LOG = Loggers.of(H2RowCopier.class);
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private H2RowCopier() {}

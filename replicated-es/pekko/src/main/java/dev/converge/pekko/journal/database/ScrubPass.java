@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal.database;
 
+import dev.converge.pekko.logging.Loggers;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -11,7 +12,6 @@ import java.sql.Statement;
 import java.util.BitSet;
 import java.util.Properties;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One pass of a {@link FileScrubber} over an SQLite file, a chunk at a time.
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>Not thread-safe. After an exception, begin a new pass.
  */
 final class ScrubPass implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ScrubPass.class);
+  private static final Logger LOG = Loggers.of(ScrubPass.class);
   private static final int CHUNK_PAGES = 2_048;
   private static final int LOG_HEADER_BYTES = 32;
   private static final int FRAME_HEADER_BYTES = 24;

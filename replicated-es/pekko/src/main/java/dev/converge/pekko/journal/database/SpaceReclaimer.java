@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal.database;
 
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.SerialExecutor;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -7,7 +8,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Returns the free space of an SQLite file to the file system, even if nothing is written after a
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * writes. Other databases reclaim space by themselves.
  */
 public final class SpaceReclaimer implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
+  private static final Logger LOG = Loggers.of(SpaceReclaimer.class);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   /** The number of unused 4 KiB pages that is tolerated, and the number freed in one step. */

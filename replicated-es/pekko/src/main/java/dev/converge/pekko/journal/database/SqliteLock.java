@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal.database;
 
+import dev.converge.pekko.logging.Loggers;
 import java.io.File;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -9,12 +10,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteErrorCode;
 
 /** The write lock of an SQLite file, which also bounds the size of the write-ahead log. */
 final class SqliteLock implements WriteLock {
-  private static final Logger LOG = LoggerFactory.getLogger(SqliteLock.class);
+  private static final Logger LOG = Loggers.of(SqliteLock.class);
 
   /** The longest that writers wait for readers when the log is large. */
   private static final int READER_TIMEOUT_MILLIS = 1_000;

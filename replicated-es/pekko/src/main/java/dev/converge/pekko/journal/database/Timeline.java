@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal.database;
 
+import dev.converge.pekko.logging.Loggers;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -8,14 +9,13 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Names a PostgreSQL server and its timeline. A new timeline begins when a standby is promoted, and
  * when a server is recovered from a backup: both may lack commits that were confirmed.
  */
 public final class Timeline {
-  private static final Logger LOG = LoggerFactory.getLogger(Timeline.class);
+  private static final Logger LOG = Loggers.of(Timeline.class);
 
   /** Managed services may withhold either set of functions. Both give the same string. */
   private static final List<String> QUERIES =

@@ -12,6 +12,7 @@ import dev.converge.pekko.journal.row.EntryColumns;
 import dev.converge.pekko.journal.row.ExportCodec;
 import dev.converge.pekko.journal.row.RowChecksum;
 import dev.converge.pekko.journal.row.RowKind;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.platform.DurableFiles;
 import dev.converge.pekko.platform.PrivateFiles;
 import dev.converge.pekko.wire.Erased;
@@ -47,7 +48,6 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Files that keep the rows that compaction removes, named like {@code
@@ -61,7 +61,7 @@ import org.slf4j.LoggerFactory;
  * duplicates. Origin and LSN identify them. Not thread-safe.
  */
 public final class JournalArchive implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(JournalArchive.class);
+  private static final Logger LOG = Loggers.of(JournalArchive.class);
   private static final int FORMAT_VERSION = 1;
 
   /** The number of rows per block when a file is rewritten. */

@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal.index;
 
+import dev.converge.pekko.logging.Loggers;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -9,14 +10,13 @@ import java.util.function.ObjLongConsumer;
 import java.util.stream.LongStream;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the positions of an entity's rows: the newest in the {@link EntityIndex}, and the others in
  * the stored {@link EntityRuns}. Thread-safe; blocks on the database.
  */
 public final class EntityPositions {
-  private static final Logger LOG = LoggerFactory.getLogger(EntityPositions.class);
+  private static final Logger LOG = Loggers.of(EntityPositions.class);
   private static final int BEHIND_PAGE = 5_000;
 
   public static final String BEHIND =

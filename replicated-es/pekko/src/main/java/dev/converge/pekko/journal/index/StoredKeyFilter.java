@@ -1,6 +1,7 @@
 package dev.converge.pekko.journal.index;
 
 import dev.converge.pekko.journal.database.UpkeepThreads;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.threads.SerialExecutor;
 import java.sql.Connection;
@@ -10,14 +11,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An in-memory Bloom filter of the entities with stored data, so that creating an entity needs no
  * query. Until the keys are loaded from the database, every entity may have data. Thread-safe.
  */
 public final class StoredKeyFilter implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(StoredKeyFilter.class);
+  private static final Logger LOG = Loggers.of(StoredKeyFilter.class);
   private static final int PAGE = 5_000;
 
   /**

@@ -10,20 +10,20 @@ import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.MemberFrontiers;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.Roster;
+import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The final, stable and floor frontiers. Rebuilt from storage at start-up and then updated
  * incrementally. Single-threaded.
  */
 public final class Frontiers {
-  private static final Logger LOG = LoggerFactory.getLogger(Frontiers.class);
+  private static final Logger LOG = Loggers.of(Frontiers.class);
 
   private final MemberFrontiers members;
   private final StableFrontier floors = new StableFrontier();

@@ -22,7 +22,7 @@ import org.slf4j.spi.LoggingEventBuilder;
  * A logger that escapes control characters, so that an id or a key cannot add lines to a log,
  * whichever backend the application has configured. Thread-safe.
  */
-public final class Logs extends LegacyAbstractLogger implements LoggingEventAware {
+public final class Loggers extends LegacyAbstractLogger implements LoggingEventAware {
   private static final long serialVersionUID = 1L;
 
   /** Bounds the walk along a chain of causes, which may be circular. */
@@ -30,7 +30,7 @@ public final class Logs extends LegacyAbstractLogger implements LoggingEventAwar
 
   private final transient Logger backend;
 
-  private Logs(String name) {
+  private Loggers(String name) {
     this.name = name;
     this.backend = LoggerFactory.getLogger(name);
   }
@@ -40,7 +40,7 @@ public final class Logs extends LegacyAbstractLogger implements LoggingEventAwar
   }
 
   public static Logger of(String name) {
-    return new Logs(name);
+    return new Loggers(name);
   }
 
   @Override
