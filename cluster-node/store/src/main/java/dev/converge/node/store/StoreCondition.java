@@ -103,11 +103,11 @@ public final class StoreCondition {
 
   /** Throws if nothing can be saved. The database's own error is for operators, not for callers. */
   void checkRemoval() {
-    requireMembership();
     String why = refusal.get();
     if (why != null) {
       throw new StoreDatabaseException(why);
     }
+    requireMembership();
     CommitFailure failure = failure();
     if (failure != null) {
       throw failure.isDiskFull() || suspension != null
