@@ -79,6 +79,7 @@ export const SOAKS = {
   bank: { tests: 'BankTest ClientUnderFaultsTest', options: RANDOM },
   harness: { tests: 'multinode/harness/* multinode/planted/*' },
   linearizable: { tests: 'LinearizableNemesisTest', options: RANDOM },
+  clocks: { tests: 'ClockNemesisTest', options: `${RANDOM} -Dconverge.clocks=8`, repeats: true },
   projections: { tests: 'suite/ProjectionTest', options: RANDOM },
   processes: { tests: 'multinode-tests/*', options: RANDOM },
   lifecycle: { tests: 'LifecycleTest', method: 'everyNode*', pieces: 4, options: `${RANDOM} -Dconverge.seeds=5` },
