@@ -16,6 +16,7 @@ import dev.converge.node.testkit.ClusterTestKit;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.RunOptions;
 import java.math.BigDecimal;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,8 @@ import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.cluster.typed.SingletonActor;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
+import org.java_websocket.client.WebSocketClient;
+import org.java_websocket.handshake.ServerHandshake;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -182,7 +185,7 @@ class LeaseTest {
   }
 
   @Test
-  void aStateSaysWhetherItIsHeldAndAStreamSendsItsExpiry() {
+  void aStateSaysWhetherItIsHeldAndStreamsSendItsExpiry() throws Exception {
     var leases = second.entities("lease");
     Queue<Boolean> seen = new ConcurrentLinkedQueue<>();
     leases.watch("followed", lease -> seen.add(isHeld(lease)));
@@ -192,15 +195,43 @@ class LeaseTest {
     Entity granted = done(leases.run("followed", acquire));
     assertThat(isHeld(granted)).isTrue();
     await("the holder").until(() -> seen.contains(true));
+    Queue<String> messages = new ConcurrentLinkedQueue<>();
+    WebSocketClient socket = socket(messages);
+    socket.send("{\"subscribe\":\"leader\",\"type\":\"lease\",\"id\":\"followed\"}");
+    await("the holder").until(() -> messages.toString().contains("\"held\":true"));
     long token = granted.state().path("token").asLong();
     done(
         leases.run(
             "followed", Command.of("shorten").with("token", token).with("remainingMillis", 1_500)));
 
     await("the expiry").until(() -> !List.copyOf(seen).getLast());
+    await("the expiry").until(() -> messages.toString().contains("\"held\":false"));
+    socket.close();
     Entity expired = done(leases.get("followed"));
     assertThat(isHeld(expired)).isFalse();
     assertThat(expired.state().path("owner").asText()).isEqualTo("ada");
+  }
+
+  /** The JDK's client would need the common pool. */
+  private static WebSocketClient socket(Queue<String> messages) throws InterruptedException {
+    WebSocketClient socket =
+        new WebSocketClient(URI.create("ws://" + cluster.uri(2).getAuthority() + "/v1/stream")) {
+          @Override
+          public void onMessage(String message) {
+            messages.add(message);
+          }
+
+          @Override
+          public void onOpen(ServerHandshake handshake) {}
+
+          @Override
+          public void onClose(int code, String reason, boolean isRemote) {}
+
+          @Override
+          public void onError(Exception error) {}
+        };
+    assertThat(socket.connectBlocking()).isTrue();
+    return socket;
   }
 
   private static boolean isHeld(Entity lease) {
