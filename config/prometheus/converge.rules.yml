@@ -232,7 +232,7 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.replica }} is suspended; compaction waits until it returns, is released or is retired"
+          summary: "{{ $labels.replica }} is suspended; compaction and expiry wait until it returns, is released or is retired"
           runbook: docs/node-down.md#if-the-node-does-not-return
       - alert: ConvergeWritesRefused
         expr: converge_replica_accepts_writes == 0

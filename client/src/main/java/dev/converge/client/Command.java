@@ -19,7 +19,8 @@ public final class Command {
   /**
    * Returns a copy with an additional field.
    *
-   * @param value any value that Jackson can serialize as JSON
+   * @param value any value that Jackson can serialize as JSON. The classes of {@code java.time}
+   *     become ISO 8601 strings
    */
   public Command with(String field, Object value) {
     ObjectNode more = body.deepCopy();

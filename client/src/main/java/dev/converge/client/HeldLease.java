@@ -69,7 +69,13 @@ public final class HeldLease {
    */
   public CompletionStage<Void> release() {
     end();
-    return client.giveUp(Command.of("release"), token);
+    return client.isClosed()
+        ? CompletableFuture.failedFuture(
+            new IllegalStateException(
+                "lease '"
+                    + id
+                    + "' cannot be released, because its client is closed; it expires by itself"))
+        : client.giveUp(Command.of("release"), token);
   }
 
   /**

@@ -140,6 +140,10 @@ public final class LeaseClient {
     return lease;
   }
 
+  boolean isClosed() {
+    return transport.underWay().isClosed();
+  }
+
   Handovers handovers() {
     return transport.underWay().handovers();
   }

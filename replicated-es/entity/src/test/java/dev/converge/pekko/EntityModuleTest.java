@@ -28,6 +28,8 @@ class EntityModuleTest {
                 "java.security",
                 "java.time",
                 "java.time.format",
+                "java.time.temporal",
+                "java.text",
                 "org.jspecify.annotations",
                 "com.fasterxml.jackson..",
                 "dev.converge.crdt..",

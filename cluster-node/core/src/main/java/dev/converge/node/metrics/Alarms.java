@@ -205,7 +205,7 @@ public final class Alarms {
                     + " rows behind; if that lasts, check whether it can commit"
                 : member.released()
                     ? "released; compaction continues, but the cluster tolerates one failure less until it returns or you replace it"
-                    : "unreachable; compaction waits until it returns, is released or is retired";
+                    : "unreachable; compaction and expiry wait until it returns, is released or is retired";
         add(alarms, AlarmKind.MEMBER_SUSPENDED, name + " is suspended and " + state)
             .put("peer", name);
       }

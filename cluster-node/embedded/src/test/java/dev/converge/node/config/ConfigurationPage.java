@@ -31,8 +31,8 @@ final class ConfigurationPage {
       ```
 
       In the tables, `NAME` is a name that you choose and `[]` is an entry of a list. Sizes are written like `64 KiB`, and
-      durations like `500ms`, `10s` or `7d` (`m` means minutes). A duration without a unit is read as milliseconds and
-      causes a warning. A path may start with `~/`.
+      durations like `500ms`, `10s` or `7d` (`m` means minutes). A duration other than 0 must have a unit.
+      A path may start with `~/`.
       """;
 
   private static final String SECURITY_HEAD =

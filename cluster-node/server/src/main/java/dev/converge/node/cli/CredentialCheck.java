@@ -36,10 +36,13 @@ final class CredentialCheck {
     boolean hasCertificate =
         read(files.certificate(), () -> KeyFiles.certificates(files.certificate()));
     boolean hasKey = read(files.key(), () -> KeyFiles.key(files.key()));
-    if (read(files.authorities(), () -> KeyFiles.certificates(files.authorities()))
-        && hasCertificate
-        && hasKey) {
-      read(files.key(), () -> KeyFiles.read(files));
+    read(files.authorities(), () -> KeyFiles.certificates(files.authorities()));
+    if (hasCertificate && hasKey) {
+      // The pair must fit even if the CA's file is absent.
+      TlsConfig pair =
+          new TlsConfig(
+              files.certificate(), files.key(), files.certificate(), files.reload(), files.nodes());
+      read(files.key(), () -> KeyFiles.read(pair));
     }
   }
 

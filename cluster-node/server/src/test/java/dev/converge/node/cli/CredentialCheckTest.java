@@ -49,7 +49,7 @@ class CredentialCheckTest {
           tls.authorities = @garbage                               | contains no PEM certificate
           tls { http-certificate = @b.crt, http-key = @a.key }     | does not match
           tokens-file = @garbage                                   | security.tokens-file
-          tls.key = @empty, tls.authorities = @nowhere             | contains no PEM private key
+          tls.key = @b.key, tls.authorities = @nowhere             | does not match
           """)
   void aFileThatWouldStopTheStartIsAnError(String setting, String cause) throws IOException {
     assertThat(check(1, setting)).contains("Error: ", cause).doesNotContain("is valid");

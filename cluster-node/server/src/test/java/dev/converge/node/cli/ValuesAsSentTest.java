@@ -160,11 +160,11 @@ class ValuesAsSentTest {
     fields.put("price", note.price());
     fields.put("count", note.count());
     fields.put("weight", note.weight());
-    fields.put("at", note.at().toString());
-    fields.put("offset", note.offset().toString());
-    fields.put("zoned", note.zoned().toString());
-    fields.put("on", note.on().toString());
-    fields.put("span", note.span().toString());
+    fields.put("at", note.at());
+    fields.put("offset", note.offset());
+    fields.put("zoned", note.zoned());
+    fields.put("on", note.on());
+    fields.put("span", note.span());
     fields.put("text", note.text());
     return fields;
   }
@@ -172,7 +172,7 @@ class ValuesAsSentTest {
   /** Builds the JSON without the conversions that are being tested. */
   private static ObjectNode body(int i) {
     ObjectNode body = Json.object().put("command", "note");
-    fields(i).forEach(body::putPOJO);
+    fields(i).forEach((name, it) -> body.putPOJO(name, it instanceof Number ? it : it.toString()));
     return body;
   }
 
@@ -346,6 +346,22 @@ class ValuesAsSentTest {
     TestCli.run(0, "export", "witness", "--prefix", format, "--out", export, "--url", NODE.url());
     TestCli.run(0, "import", format, export, "--url", NODE.url());
     assertArrived(format, format);
+  }
+
+  @Test
+  void importingAnExportChangesNothingThoughANegativeScaleIsShownAsAnInteger() {
+    Seen divided =
+        inKit(SERVED.parseCommand(body(0).put("price", new BigDecimal("8E+1")).toString()));
+    var entity = NODE.node().entities().get(WITNESS, "divided");
+    entity.run(divided.note().orElseThrow()).toCompletableFuture().join();
+    Path export = folder.resolve("divided.jsonl");
+
+    TestCli.run(
+        0, "export", "witness", "--prefix", "divided", "--out", export, "--url", NODE.url());
+
+    assertThat(TestCli.run(0, "import", "witness", export, "--url", NODE.url()))
+        .contains("unchanged: 1");
+    assertThat(stored("witness", "divided")).isEqualTo(divided);
   }
 
   private static String cell(Object value) {

@@ -165,6 +165,7 @@ class LeaseTest {
     }
     assertThat(held.isHeld()).isFalse();
     assertThat(loss.resultNow()).hasMessageContaining("is closed");
+    assertThatThrownBy(() -> done(held.release())).hasMessageContaining("expires by itself");
     assertThat(expiry("closed") - fifth.toMillis()).isBetween(before, System.currentTimeMillis());
     assertThat(acquire(second, "closed", "bob")).isEmpty();
   }

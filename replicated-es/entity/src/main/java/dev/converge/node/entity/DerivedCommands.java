@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 final class DerivedCommands<C> {
   private static final ObjectMapper STRICT =
       JsonMapper.builder()
-          .addModule(ExactNumbers.module())
+          .addModules(ExactNumbers.module(), PatternedDates.module())
           .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
           .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
           .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)

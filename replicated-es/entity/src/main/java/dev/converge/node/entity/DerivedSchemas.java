@@ -2,6 +2,7 @@ package dev.converge.node.entity;
 
 import static dev.converge.crdt.platform.Backports.listOf;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.AnnotationIntrospector;
 import com.fasterxml.jackson.databind.BeanDescription;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.OffsetDateTime;
+import java.time.temporal.Temporal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +49,7 @@ final class DerivedSchemas {
   private static final Set<Class<?>> INTEGERS =
       Set.of(Byte.class, Short.class, Integer.class, Long.class, BigInteger.class);
   private static final Set<Class<?>> TEXTS = Set.of(String.class, Character.class, char[].class);
+  private static final LocalDate DATE = LocalDate.of(2027, 12, 31);
   private static final Map<Class<?>, String> FORMATS =
       Map.of(
           UUID.class,
@@ -160,6 +163,12 @@ final class DerivedSchemas {
   }
 
   ObjectNode of(BeanPropertyDefinition property) {
+    JsonFormat format = property.getPrimaryMember().getAnnotation(JsonFormat.class);
+    if (format != null
+        && !format.pattern().isEmpty()
+        && Temporal.class.isAssignableFrom(property.getRawPrimaryType())) {
+      return Schemas.text().put("description", "in the format " + format.pattern());
+    }
     return TypeGraph.hasOwnForm(property.getPrimaryMember())
         ? Schemas.any()
         : of(property.getPrimaryType());
@@ -178,6 +187,8 @@ final class DerivedSchemas {
       JsonNode constants = mapper.valueToTree(raw.getEnumConstants());
       return (constants.path(0).isTextual() ? Schemas.text() : Schemas.any())
           .set("enum", constants);
+    } else if (raw == LocalDate.class && !shown(DATE).equals(DATE.toString())) {
+      return Schemas.text().put("description", "such as " + shown(DATE));
     } else if (FORMATS.containsKey(raw)) {
       return Schemas.text().put("format", FORMATS.get(raw));
     } else if (TEXTS.contains(raw) || raw.getName().startsWith("java.time.")) {
@@ -191,6 +202,11 @@ final class DerivedSchemas {
     return new DerivedSchemas(
             mapper, languages, isHidden, listOf(Stream.concat(enclosing.stream(), Stream.of(type))))
         .composite(type);
+  }
+
+  /** Renders a value, whose form the type's modules may have changed. */
+  private String shown(Object value) {
+    return mapper.valueToTree(value).asText();
   }
 
   private ObjectNode composite(JavaType type) {

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.time.format.ResolverStyle;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,6 +40,9 @@ public record DocumentExpiry(boolean expires, @Nullable String field) {
               + " ?(?:Z|UTC|GMT|([+-]\\d\\d)(?::?(\\d\\d))?(?: UTC)?)(?:\\[[^\\]]+\\])?",
           Pattern.CASE_INSENSITIVE);
 
+  private static final DateTimeFormatter HTTP_DATE =
+      DateTimeFormatter.RFC_1123_DATE_TIME.withResolverStyle(ResolverStyle.STRICT);
+
   /** Returns whether a document counts as absent. Its state does not tell who has deleted it. */
   boolean hasRemoved(Document.State state) {
     return expires && state.status() == Document.Status.DELETED;
@@ -60,7 +64,8 @@ public record DocumentExpiry(boolean expires, @Nullable String field) {
     if (value == null || value.isNull()) {
       return null;
     }
-    Instant time = value.isTextual() ? parse(value.textValue().trim()) : ofMillis(value);
+    Instant time =
+        value.isTextual() ? parse(value.textValue().trim()) : ofMillis(value.doubleValue());
     if (time == null) {
       // The value is not quoted, as refusals are logged and stored.
       throw new CommandRefusedException(
@@ -74,8 +79,7 @@ public record DocumentExpiry(boolean expires, @Nullable String field) {
     return time;
   }
 
-  private static @Nullable Instant ofMillis(JsonNode value) {
-    double millis = value.isNumber() ? value.doubleValue() : 0;
+  private static @Nullable Instant ofMillis(double millis) {
     return millis >= MIN_MILLIS && millis < MAX_MILLIS
         ? Instant.ofEpochMilli((long) Math.ceil(millis))
         : null;
@@ -86,9 +90,12 @@ public record DocumentExpiry(boolean expires, @Nullable String field) {
     try {
       if (parts.matches()) {
         return OffsetDateTime.parse(canonical(parts)).toInstant();
+      } else if (text.matches("\\d{1,15}")) {
+        return ofMillis(Long.parseLong(text));
       }
-      return text.contains(" ")
-          ? ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant()
+      // The parser of HTTP dates would take the year 27 literally.
+      return text.matches(".* \\d{4} .*")
+          ? ZonedDateTime.parse(text, HTTP_DATE).toInstant()
           : OffsetDateTime.parse(text).toInstant(); // with a longer year, or seconds in the offset
     } catch (DateTimeException e) {
       return null;

@@ -188,6 +188,7 @@ class BuiltInLifetimesTest {
             "2030-06-01T00:00:00,0000000000Z",
             "2030-06-01T02:00+02:00[Europe/Berlin]",
             "20300601T000000Z",
+            "1906502400000",
             "Sat, 1 Jun 2030 00:00:00 GMT")) {
       assertThat(due(text(spelling), last)).as(spelling).isEqualTo("2030-06-01T00:00:00Z");
     }
@@ -207,6 +208,9 @@ class BuiltInLifetimesTest {
             text("2030-06-01T00:00:00"),
             text("2030-06-01 00:00:00 CST"),
             text("2030-02-30T00:00:00Z"),
+            text("15 Jun 30 09:00:00 GMT"),
+            text("31 Feb 2030 09:00:00 GMT"),
+            text("1900000000"),
             text(""))) {
       assertThatThrownBy(() -> due(other, Instant.EPOCH))
           .as("%s", other)

@@ -3,11 +3,13 @@ package dev.converge.node.entity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import com.fasterxml.jackson.datatype.jsr310.deser.LocalDateDeserializer;
 import com.fasterxml.jackson.datatype.jsr310.ser.LocalDateSerializer;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.json.BadInputException;
+import dev.converge.node.json.Form;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
@@ -16,6 +18,8 @@ import java.math.RoundingMode;
 import java.time.LocalDate;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -91,6 +95,39 @@ class DerivedValuesTest {
         .hasMessageContaining("field '" + field + "'");
   }
 
+  record Due(@JsonFormat(pattern = "dd.MM.yyyy") LocalDate on) {}
+
+  private static final class Dues extends ReplicatedEntity<Due, Due, Integer> {
+    @Override
+    public Integer emptyState() {
+      return 0;
+    }
+
+    @Override
+    public Effect<Due> onCommand(Integer state, Due due) {
+      return Effect.persist(due);
+    }
+
+    @Override
+    public Integer onEvent(Integer state, Due due, EventContext context) {
+      return state + 1;
+    }
+  }
+
+  @Test
+  void a_date_with_a_pattern_is_described_by_it_and_must_exist() {
+    HostedType<Due, Due, Integer> served = HostedType.of(EntityType.of("due", Dues::new));
+    Function<String, Due> on =
+        text -> served.parseCommand("{\"command\":\"due\",\"on\":\"" + text + "\"}");
+
+    assertThat(on.apply("28.02.2027").on()).isEqualTo("2027-02-28");
+    assertThatThrownBy(() -> on.apply("2027-02-28")).hasMessageContaining("dd.MM.yyyy");
+    assertThatThrownBy(() -> on.apply("31.02.2027")).hasMessageContaining("field 'on'");
+    assertThat(
+            Form.of(fields -> served.command("due", fields)).schema(Map.of()).at("/properties/on"))
+        .hasToString("{\"type\":\"string\",\"description\":\"in the format dd.MM.yyyy\"}");
+  }
+
   @Test
   void the_types_own_time_module_applies_to_json_and_leaves_stored_data_as_it_was() {
     DateTimeFormatter german = DateTimeFormatter.ofPattern("dd.MM.yyyy", Locale.ROOT);
@@ -105,6 +142,8 @@ class DerivedValuesTest {
 
     assertThat(bill.due()).isEqualTo("2027-03-14");
     assertThat(served.state(bill).path("due").asText()).isEqualTo("14.03.2027");
+    assertThatThrownBy(() -> served.parseCommand(json("1", "1", "1", "2027-03-14")))
+        .hasMessageContaining("such as 31.12.2027");
     assertThat(served.parseState(served.state(bill))).isEqualTo(bill);
     assertThat(own.events().encode(bill)).isEqualTo(BILL.events().encode(bill));
     assertThat(own.events().decode(BILL.events().encode(bill))).isEqualTo(bill);

@@ -9,6 +9,7 @@ import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.entity.command.Restoration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,13 +32,15 @@ final class ExportedStates {
     }
     S state = type.parseState(exported);
     // A parser fills gaps with defaults and rounds numbers, which would restore another state.
-    JsonNode shown = Json.read(Json.show(type.state(state)));
+    byte[] json = Json.show(type.state(state));
+    JsonNode shown = Json.read(json);
     if (!content(shown).equals(content(exported))) {
       throw new BadInputException(
           ("the state does not fit type '" + type.type().name() + "'" + where(shown, exported))
               + "; it must be complete, as an export of the type's present revision has it");
     }
-    return Restoration.asCommand(state);
+    return Restoration.asCommand(
+        state, present -> Arrays.equals(json, Json.show(type.state(present))));
   }
 
   private static String where(JsonNode shown, JsonNode exported) {

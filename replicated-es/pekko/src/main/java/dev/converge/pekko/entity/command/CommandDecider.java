@@ -167,7 +167,7 @@ public final class CommandDecider<C, E, S> {
     if (events != null && events.payloads().size() > 1) {
       events = asOne(events);
     }
-    if (restoration != null) {
+    if (restoration != null && !restoration.isNeedless(live.state())) {
       restoration.requireReached(
           events == null ? live.state() : events.preview(live), live.kind().type().name());
     }

@@ -3,6 +3,7 @@ package dev.converge.pekko.entity.command;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.ReplicatedEntity;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,14 +13,21 @@ import org.jspecify.annotations.Nullable;
 public final class Restoration<S> {
   private final S wanted;
 
-  private Restoration(S wanted) {
+  private final Predicate<S> isExportedAlike;
+
+  private Restoration(S wanted, Predicate<S> isExportedAlike) {
+    this.isExportedAlike = isExportedAlike;
     this.wanted = wanted;
   }
 
-  /** Returns what to run on a local reference, without a context, to restore that state. */
+  /**
+   * Returns what to run on a local reference, without a context, to restore that state.
+   *
+   * @param isExportedAlike tells a state that has the same export, and so is left as it is
+   */
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // CommandDecider takes it out
-  public static <C> C asCommand(Object state) {
-    return (C) new Restoration<>(state);
+  public static <C, S> C asCommand(S state, Predicate<S> isExportedAlike) {
+    return (C) new Restoration<>(state, isExportedAlike);
   }
 
   @SuppressWarnings("unchecked") // the state is one of the entity's type
@@ -39,7 +47,11 @@ public final class Restoration<S> {
   }
 
   <E> Effect<E> decide(ReplicatedEntity<?, E, S> entity, S state) {
-    return state.equals(wanted) ? Effect.none() : entity.onRestore(state, wanted);
+    return isNeedless(state) ? Effect.none() : entity.onRestore(state, wanted);
+  }
+
+  boolean isNeedless(S state) {
+    return state.equals(wanted) || isExportedAlike.test(state);
   }
 
   /** Checks the state that the events lead to, before they exist. */
