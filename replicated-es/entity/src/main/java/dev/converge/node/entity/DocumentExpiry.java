@@ -91,7 +91,7 @@ public record DocumentExpiry(boolean expires, @Nullable String field) {
       if (parts.matches()) {
         return OffsetDateTime.parse(canonical(parts)).toInstant();
       } else if (text.matches("\\d{1,15}")) {
-        return ofMillis(Long.parseLong(text));
+        return ofMillis(Double.parseDouble(text));
       }
       // The parser of HTTP dates would take the year 27 literally.
       return text.matches(".* \\d{4} .*")
