@@ -1,12 +1,13 @@
-import { EdgeClient } from '@converge/edge';
+import { EdgeClient, type Store } from '@converge/edge';
 
 export type Note = { owner: string; title: string; guests: string[] };
 
 /** Opens a user's local database, which syncs the notes that the rules in node.conf let them read. */
-export async function openClient(user: string, { node, signIn }: { node: string; signIn: string }) {
+export async function openClient(user: string, { node, signIn }: { node: string; signIn: string }, store?: Store) {
   const client = await EdgeClient.open<{ note: Note }>({
     name: `notes-${user}`,
     user,
+    store,
     gateways: [node],
     token: () => fetchToken(signIn, user),
     documents: ['note'],

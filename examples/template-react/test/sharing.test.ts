@@ -1,4 +1,5 @@
 // Tests the rules in node.conf with real clients and a node of its own.
+import { MemoryStore } from '@converge/edge/memory';
 import { expect, onTestFinished, test } from 'vitest';
 import { PORT, startCluster } from '../scripts/cluster.js';
 import { openClient } from '../src/client';
@@ -8,7 +9,8 @@ const EVENTUALLY = { timeout: 60_000 };
 test('a guest edits a shared note, but cannot share it further', { timeout: 300_000 }, async () => {
   const cluster = await startCluster(PORT + 4, '--data=data/test', '--fresh');
   onTestFinished(cluster.stop, 60_000);
-  const [ann, bob, cleo] = await Promise.all(['ann', 'bob', 'cleo'].map((user) => openClient(user, cluster)));
+  const open = (user: string) => openClient(user, cluster, new MemoryStore());
+  const [ann, bob, cleo] = await Promise.all(['ann', 'bob', 'cleo'].map(open));
   for (const client of [ann, bob, cleo]) onTestFinished(() => client.close());
   const titles = (client: typeof ann) => client.query({ type: 'note' }).map(({ value }) => value.fields.title);
 

@@ -42,9 +42,9 @@ public record JsonValue(String text) {
     }
   }
 
-  /** Returns the tree, rebuilt on each call. O(size). */
+  /** Returns the tree, rebuilt on each call, without trailing zeros in decimals. O(size). */
   public JsonNode tree() {
-    return Json.read(text.getBytes(StandardCharsets.UTF_8));
+    return Json.readByValue(text.getBytes(StandardCharsets.UTF_8));
   }
 
   @Override
