@@ -1,9 +1,10 @@
-import { EdgeClient, type Store } from '@converge/edge';
+import { EdgeClient, type Options } from '@converge/edge';
 
 export type Note = { owner: string; title: string; guests: string[] };
+type Cluster = { node: string; signIn: string };
 
 /** Opens a user's local database, which syncs the notes that the rules in node.conf let them read. */
-export async function openClient(user: string, { node, signIn }: { node: string; signIn: string }, store?: Store) {
+export async function openClient(user: string, { node, signIn }: Cluster, store?: Options['store']) {
   const client = await EdgeClient.open<{ note: Note }>({
     name: `notes-${user}`,
     user,

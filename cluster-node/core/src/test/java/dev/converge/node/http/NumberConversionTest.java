@@ -28,10 +28,10 @@ class NumberConversionTest {
   }
 
   @Test
-  void numbersKeepTheirPrecisionInPlainNotation() {
+  void numbersKeepTheirPrecisionAndScaleInPlainNotation() {
     assertConverts(
         "{'value':[9007199254740993,1.50,1.2E3,1.0E-7,1E+60,-0.0]}",
-        "{'value':['9007199254740993','1.5','1200','0.0000001','1E+60','0']}");
+        "{'value':['9007199254740993','1.50','1200','0.00000010','1E+60','0.0']}");
   }
 
   @Test

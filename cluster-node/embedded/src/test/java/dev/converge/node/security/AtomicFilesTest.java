@@ -33,7 +33,7 @@ class AtomicFilesTest {
 
     assertThat(RecordingFile.readAllEvents(flushes))
         .map(flush -> flush.getString("path"))
-        .contains(folder.resolve(".").toString());
+        .contains(folder.toString());
   }
 
   @Test

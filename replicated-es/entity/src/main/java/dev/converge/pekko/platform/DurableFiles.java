@@ -56,7 +56,7 @@ public final class DurableFiles {
    * @throws IOException if the flush fails, so that a power failure may lose the entry
    */
   public static void syncName(Path file) throws IOException {
-    Path directory = file.toAbsolutePath().resolveSibling(".");
+    Path directory = file.toAbsolutePath().resolveSibling("");
     try {
       force(AsynchronousFileChannel.open(directory));
     } catch (AccessDeniedException cannotBeOpened) {
@@ -65,8 +65,7 @@ public final class DurableFiles {
       throw e; // it names the directory, and callers test its class
     } catch (IOException e) {
       if (!UNSUPPORTED.matcher(String.valueOf(e.getMessage())).find()) {
-        throw new IOException(
-            "cannot flush the directory " + directory.normalize() + ": " + e.getMessage(), e);
+        throw new IOException("cannot flush the directory " + directory + ": " + e.getMessage(), e);
       }
     }
   }
