@@ -11,7 +11,6 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeSettings;
 import dev.converge.node.config.PartitionSettings;
 import dev.converge.node.config.Problem;
-import dev.converge.node.config.ProductionCheck;
 import dev.converge.node.config.RegionSettings;
 import dev.converge.node.config.RuleSettings;
 import dev.converge.node.config.WebhookSettings;

@@ -9,7 +9,6 @@ import dev.converge.node.config.PartitionSettings;
 import dev.converge.node.config.RegionSettings;
 import dev.converge.node.entity.CrdtTypes;
 import dev.converge.node.entity.HostedType;
-import dev.converge.node.entity.JsonMigration;
 import dev.converge.node.entity.Plugins;
 import dev.converge.node.entity.ReadyMadeTypes;
 import dev.converge.node.lifecycle.StartupException;

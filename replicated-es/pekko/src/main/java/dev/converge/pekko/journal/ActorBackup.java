@@ -189,7 +189,7 @@ public final class ActorBackup implements BackupPart {
     return count;
   }
 
-  static JournalException failure(String verb, SQLException cause) {
+  public static JournalException failure(String verb, SQLException cause) {
     return new JournalException(
         "cannot " + verb + " the data of persistent actors: " + cause.getMessage(), cause);
   }

@@ -1,7 +1,11 @@
-package dev.converge.pekko.journal;
+package dev.converge.node.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.converge.pekko.journal.ActorBackup;
+import dev.converge.pekko.journal.BackupPart;
+import dev.converge.pekko.journal.DatabaseAddress;
+import dev.converge.pekko.journal.Servers;
 import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.postgres.SessionLimits;
 import java.io.IOException;

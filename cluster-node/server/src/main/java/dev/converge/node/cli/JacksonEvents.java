@@ -1,4 +1,4 @@
-package dev.converge.node.entity;
+package dev.converge.node.cli;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JavaType;

@@ -1,5 +1,8 @@
-package dev.converge.node.config;
+package dev.converge.node.cli;
 
+import dev.converge.node.config.LoadedConfig;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.RegionSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -9,7 +12,7 @@ import java.util.Optional;
  *
  * <p>For Converge's own modules; not part of the API.
  */
-public final class ProductionCheck {
+final class ProductionCheck {
   private ProductionCheck() {}
 
   private record Rule(boolean isMet, String setting, String consequence) {}
