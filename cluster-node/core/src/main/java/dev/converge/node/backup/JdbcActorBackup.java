@@ -6,10 +6,10 @@ import dev.converge.pekko.journal.ActorBackup;
 import dev.converge.pekko.journal.BackupPart;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.Servers;
-import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.postgres.SessionLimits;
 import java.io.IOException;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -124,11 +124,12 @@ public record JdbcActorBackup(DatabaseAddress server) implements BackupPart {
         if (parts.length < 2 || !TABLES.contains(parts[0])) {
           throw new IOException("the backup has rows of an unknown table of persistent actors");
         }
-        Statements.update(
-            open,
-            "INSERT INTO %1$s SELECT * FROM json_populate_recordset(NULL::%1$s, ?::json)"
-                .formatted(parts[0]),
-            parts[1]);
+        String insert =
+            "INSERT INTO %1$s SELECT * FROM json_populate_recordset(NULL::%1$s, ?::json)";
+        try (PreparedStatement statement = open.prepareStatement(insert.formatted(parts[0]))) {
+          statement.setString(1, parts[1]);
+          statement.executeUpdate();
+        }
       } catch (SQLException e) {
         throw ActorBackup.failure("restore", e);
       }

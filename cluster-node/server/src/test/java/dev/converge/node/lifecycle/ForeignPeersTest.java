@@ -221,7 +221,7 @@ class ForeignPeersTest {
                 .contains("restored"));
     await("node-3 is not ready").untilAsserted(() -> cluster.get(2, "/health/ready").expect(503));
     operator.increment(2, "c", "").expect(503);
-    cluster.get(0, "/health/ready").expect(200);
+    await("node-1 is ready").untilAsserted(() -> cluster.get(0, "/health/ready").expect(200));
     assertNothingIsConfirmed(0);
     cluster.get(0, "/v1/data/abandoned").expect(404);
 
