@@ -72,12 +72,17 @@ final class Floors {
     return false;
   }
 
-  /** Advances the floor; call it once per interval while writes are accepted. */
-  void tick(VersionVector stable) {
+  /** Records what every replica has by now. */
+  void sample(VersionVector stable) {
     // Samples are dated by the hybrid clock, which a system clock that is set back cannot lower.
     if (history.add(context.clock.now().millis(), stable)) {
       store();
     }
+  }
+
+  /** Advances the floor; call it once per interval while writes are accepted. */
+  void tick(VersionVector stable) {
+    sample(stable);
     if (!hasInherited && !history.isComplete(context.clock.trustedMillis())) {
       inherit();
     }

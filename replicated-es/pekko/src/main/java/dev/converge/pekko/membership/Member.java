@@ -22,6 +22,7 @@ import dev.converge.pekko.membership.codec.NodeDescription;
 import dev.converge.pekko.membership.frontier.Frontiers;
 import dev.converge.pekko.membership.frontier.LogSummary;
 import dev.converge.pekko.membership.frontier.PendingTails;
+import dev.converge.pekko.replication.ClockVote;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.wire.LogRow;
 import java.util.ArrayList;
@@ -286,8 +287,15 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
         && Math.abs(now - agedMillis) >= context.settings.floorInterval().toMillis()
         && epochs.isActive()
         && refusesWrites() == null
-        && reachesMajority()
-        && !context.clock.vote().isContested()) {
+        && reachesMajority()) {
+      ClockVote vote = context.clock.vote();
+      if (vote.isContested()) {
+        // A sample deletes nothing. It is safe if it is dated no earlier than true time.
+        if (vote.latest() <= now) {
+          floors.sample(frontiers.now().stable());
+        }
+        return;
+      }
       agedMillis = now;
       floors.tick(frontiers.now().stable());
       frontiers.tick(context.clock.now(), context.clock.trustedMillis(), progress.applied());
