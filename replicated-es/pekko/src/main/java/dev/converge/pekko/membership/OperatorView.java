@@ -114,7 +114,7 @@ final class OperatorView {
         refusal,
         members,
         finalTime,
-        oldest == null ? 0 : Math.max(0, context.clock.now().millis() - oldest.millis()),
+        oldest == null ? 0 : Math.max(0, context.clock.presentMillis() - oldest.millis()),
         oldest == null ? List.of() : awaited(member, members),
         List.copyOf(member.epochs().membership().fenced()),
         member.proposals().open(),
