@@ -183,7 +183,7 @@ class LostDisksTest {
     assertThat(replicas.path("finalityLagMillis").asLong()).isBetween(59_000L, 300_000L);
     assertThat(replicas.path("heldBackBy").valueStream().map(JsonNode::asText))
         .isEqualTo(List.of("node-2", "node-3"));
-    assertThat(cluster.get(0, "/v1/status").body().path("alarms")).isEmpty();
+    operator.awaitNoAlarm(0); // after a jump, it waits for its peers' clocks
 
     clock.advance(Duration.ofMinutes(30));
     increment(0, 1);
