@@ -32,7 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
     nodes = {"node-1", "node-2", "node-3", "node-4"},
     startedLater = "node-4",
     node = ConvergeTestNode.class,
-    config = "test.joiners = [node-4]")
+    // A suspension would replace the incarnations, and reorder the writes, that these tests expect.
+    config = "test.joiners = [node-4], converge.replicas.suspend-after = off")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ReplicasAcceptanceTest extends Scenario {
   private final Path folder;
