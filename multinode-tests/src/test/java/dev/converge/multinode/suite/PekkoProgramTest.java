@@ -1,6 +1,7 @@
 package dev.converge.multinode.suite;
 
 import dev.converge.multinode.MultiNode;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -40,9 +41,17 @@ class PekkoProgramTest extends Scenario {
     nodes.heal();
     awaitValues("[[a, c, d], 3, -6, [a, c, d], [c, d], d]", 1, 2);
     write(2, "e");
+    // This waits for the suspension of node-3, whose write then returns after all others.
+    cluster
+        .node(1)
+        .http()
+        .post(
+            "/v1/entities/counter/suspended?write=final&timeout=60s",
+            Map.of("command", "increment"))
+        .expectSuccess();
     cluster.node(3).start();
-    awaitValues("[[a, b, c, d, e], 5, -10, [a, b, c, d, e], [b, e], e]", all);
+    awaitValues("[[a, c, d, e, b], 5, -10, [a, b, c, d, e], [b, e], e]", all);
     write(3, "f");
-    awaitValues("[[a, b, c, d, e, f], 6, -12, [a, b, c, d, e, f], [f], f]", all);
+    awaitValues("[[a, c, d, e, b, f], 6, -12, [a, b, c, d, e, f], [f], f]", all);
   }
 }
