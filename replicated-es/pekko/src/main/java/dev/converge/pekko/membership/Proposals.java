@@ -251,7 +251,10 @@ final class Proposals {
       }
       propose(requests.get(0).change());
     } else if (mayRetirePredecessor()) {
-      propose(Change.retire(epochs.set().superseded()));
+      // A joiner that waits for a record from that log cannot say where it ends.
+      TreeSet<ReplicaId> leave = new TreeSet<>(epochs.set().superseded());
+      leave.addAll(stranded(leave));
+      propose(Change.retire(leave));
     } else if (lingers(coordinating)) {
       propose(Change.nothing());
     }

@@ -57,7 +57,7 @@ final class SimBooks {
   int powerLosses;
   HybridTimestamp latestEvent = HybridTimestamp.ZERO;
 
-  /** Whether a wrong clock has dated a write when no peer could tell. */
+  /** Whether a wrong clock has dated a write when no peer could tell, or could have. */
   boolean hasUnverifiedWrite;
 
   /** {successor → predecessor}: the two share one disk. */

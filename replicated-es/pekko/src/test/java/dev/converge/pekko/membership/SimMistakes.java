@@ -216,6 +216,9 @@ final class SimMistakes {
       restart(node);
     }
     node.setClock(offset);
+    // The clocks of a majority confirm each other, however wrong they are.
+    world.books().hasUnverifiedWrite |=
+        2 * world.nodes().stream().filter(SimNode::isFast).count() > world.nodes().size();
     world.later(world.random().nextInt(4_000), () -> node.setClock(Duration.ZERO));
   }
 

@@ -75,6 +75,10 @@ final class SimNode {
     clockOffset = offset.toMillis();
   }
 
+  boolean isFast() {
+    return clockOffset > 0;
+  }
+
   /** Returns whether its clock is right and its disk responds. */
   boolean isSound() {
     return clockOffset == 0 && disk.hangsUntil <= world.now();
