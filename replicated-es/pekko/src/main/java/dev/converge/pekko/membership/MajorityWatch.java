@@ -32,9 +32,13 @@ final class MajorityWatch {
     reported.merge(member, held, VersionVector::merge);
   }
 
-  /** Observes the members; call it periodically. */
-  void tick() {
-    Optional<String> found = lostJournals().or(this::lostBase);
+  /**
+   * Observes the members; call it periodically.
+   *
+   * @param mayVote false while this member waits to learn of the votes that it may have lost
+   */
+  void tick(boolean mayVote) {
+    Optional<String> found = lostJournals(mayVote).or(this::lostBase);
     if (found.isEmpty()) {
       lastAbleAt = context.nanos();
     }
@@ -42,13 +46,14 @@ final class MajorityWatch {
     note = found.filter(it -> context.nanos() - lastAbleAt > context.settings.patience().toNanos());
   }
 
-  private Optional<String> lostJournals() {
+  private Optional<String> lostJournals(boolean mayVote) {
     Roster roster = epochs.roster();
     TreeSet<ReplicaId> gone = new TreeSet<>(roster.set().voters());
     gone.removeIf(member -> !isReplaced(member));
     TreeSet<ReplicaId> left = new TreeSet<>(roster.set().voters());
     left.removeAll(gone);
     Optional<ReplicaId> active = left.stream().filter(roster::isActive).findFirst();
+    left.removeIf(member -> !mayVote && member.equals(context.self()));
     if (gone.isEmpty() || (active.isPresent() && epochs.membership().quorum().isAmong(left))) {
       return Optional.empty();
     }

@@ -202,7 +202,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
 
   /** Runs the periodic work. */
   void tick() {
-    majority.tick();
+    majority.tick(lossCheck.hasAllVotes() || lifecycle.awaited().isEmpty());
     if (outdated.holds()) {
       outdated.tick();
       return;
