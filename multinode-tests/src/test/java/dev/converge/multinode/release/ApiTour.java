@@ -27,6 +27,7 @@ import dev.converge.pekko.FirstStates;
 import dev.converge.pekko.PreconditionFailedException;
 import dev.converge.pekko.RequestReusedException;
 import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.WriteLevel;
 import dev.converge.pekko.feed.FeedCursor;
 import java.time.Duration;
 import java.util.List;
@@ -41,6 +42,9 @@ import java.util.stream.IntStream;
  * hosts. It runs on the jars of a release too, so it may use only what {@link Release#THIRD} has.
  */
 final class ApiTour {
+  /** This class also runs on the jars of the last release, which lack {@link RunOptions#LOCAL}. */
+  private static final RunOptions LOCAL = RunOptions.DEFAULT.withLevel(WriteLevel.local());
+
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   private final ConvergeNode node;
@@ -107,7 +111,7 @@ final class ApiTour {
     assertThatThrownBy(() -> get(sold.run(bid(-1))))
         .hasCauseInstanceOf(IllegalStateException.class)
         .hasMessageContaining("a negative bid");
-    assertThatThrownBy(() -> get(sold.runIf(now -> false, bid(10), RunOptions.LOCAL)))
+    assertThatThrownBy(() -> get(sold.runIf(now -> false, bid(10), LOCAL)))
         .hasCauseInstanceOf(PreconditionFailedException.class);
     assertThatThrownBy(() -> get(carts.ref(key + "erased").get()))
         .cause()
@@ -185,9 +189,7 @@ final class ApiTour {
     var raised =
         get(
             lot.runIf(
-                now -> lots.json(now.state()).path("price").asInt() == 1,
-                bid(2),
-                RunOptions.LOCAL.by("ada")));
+                now -> lots.json(now.state()).path("price").asInt() == 1, bid(2), LOCAL.by("ada")));
     assertThat(get(lot.awaitFinal(raised.written().get(0), LIMIT)).orElseThrow().effect())
         .contains(bid(2));
     get(moved);
