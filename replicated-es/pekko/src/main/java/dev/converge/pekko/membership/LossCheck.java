@@ -186,6 +186,10 @@ final class LossCheck {
     return needsSuccessor && lifecycle.isActive();
   }
 
+  boolean hasAbandoned() {
+    return needsSuccessor && !abandoned.isEmpty();
+  }
+
   boolean isRetiringAbandoned() {
     return member.proposals().hasRequests() && abandoned.stream().anyMatch(epochs.set()::contains);
   }
@@ -203,13 +207,15 @@ final class LossCheck {
           case CHECKING ->
               lifecycle.awaited().stream().map(ReplicaId::name).allMatch(names::contains);
           case FETCHING -> remaining.isEmpty();
-          case ACTIVE -> needsSuccessor;
+          // Nobody would be left to write the record that reopens this log.
+          case ACTIVE -> needsSuccessor || (remaining.isEmpty() && member.lacksReopening());
           default -> false;
         };
     if (waitsForThem && !member.isOver()) {
       abandoned = members;
       lost(false);
       lifecycle.stopWaiting();
+      member.acceptsWrites(lifecycle.isActive());
     }
   }
 

@@ -210,7 +210,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     reopening.advance();
     if (!epochs.isActive()
         || absence.isResuming()
-        || (reopening.isAdmitted() && !lossCheck.isUnsure())) {
+        || (reopening.isAdmitted() && !lossCheck.isUnsure() && !lossCheck.hasAbandoned())) {
       succession.withdraw();
       absence.resume();
     } else if (!over && lossCheck.isSucceeded()) {
@@ -273,6 +273,11 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
         floors.declareRecovered();
       }
     }
+  }
+
+  /** Returns whether this member is admitted again, but has no record of that yet. */
+  boolean lacksReopening() {
+    return reopening.isAdmitted() && summary.lacksReopening(context.self(), epochs.roster());
   }
 
   /** Returns whether the set has no member of another name. */
