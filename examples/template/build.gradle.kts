@@ -13,8 +13,16 @@ dependencies {
   testRuntimeOnly("org.junit.platform:junit-platform-launcher")
 }
 
-application { mainClass = "room.ThreeNodes" }
+val access = listOf("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED")
+
+application {
+  mainClass = "room.ThreeNodes"
+  applicationDefaultJvmArgs = access
+}
 
 tasks.compileJava { options.compilerArgs.add("-parameters") }
 
-tasks.test { useJUnitPlatform() }
+tasks.test {
+  useJUnitPlatform()
+  jvmArgs(access)
+}

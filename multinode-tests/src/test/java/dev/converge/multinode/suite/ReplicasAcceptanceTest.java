@@ -195,7 +195,7 @@ class ReplicasAcceptanceTest extends Scenario {
   /** The long form has 1,000 claims: {@code -Dconverge.claims=1000}, or the tier {@code full}. */
   @Order(7)
   @Test
-  void finalWritesAreLinearizableThroughFaultsAndMajorityWritesAreNot() {
+  void finalWritesAreLinearizableThroughFaultsAndLocalWritesAreNot() {
     int step =
         Integer.getInteger("converge.claims", Boolean.getBoolean("tests.full") ? 1_000 : 48) / 8;
     begin();
@@ -211,14 +211,14 @@ class ReplicasAcceptanceTest extends Scenario {
       assertThat(race.violations(nodes)).isEmpty();
       System.out.println(race.ended() + " final calls, " + race.timeouts() + " timeouts");
     }
-    try (ClaimRace race = new ClaimRace(cluster, "majority-", "majority")) {
+    try (ClaimRace race = new ClaimRace(cluster, "local-", "local")) {
       // The isolated node's claims are the earlier ones, and the majority cannot know of them.
       nodes.cut(3, 1, 2);
       during(race, step, () -> {}, () -> {});
       nodes.heal();
       List<String> violations = race.violations(nodes);
       assertThat(violations).isNotEmpty();
-      System.out.println(race.ended() + " majority calls, " + violations.size() + " violations");
+      System.out.println(race.ended() + " local calls, " + violations.size() + " violations");
     } finally {
       nodes.heal();
       group.setClock("node-1", Duration.ZERO);
