@@ -37,6 +37,7 @@ class SetAsideListTest {
 
   private void start(int wallets) {
     cluster = new ClockedCluster(folder, 3, TestClock.inThePast(), () -> DatabaseConfig.DEFAULT);
+    cluster.settings("converge.replicas.suspend-after = off"); // the partition lasts for all writes
     cluster.start(SERVED, 0, 1, 2);
     cluster.node(1).faults().cut(Set.of("node-1", "node-3"));
     for (int node = 0; node < 2; node++) {

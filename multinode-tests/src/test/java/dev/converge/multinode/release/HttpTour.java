@@ -8,6 +8,8 @@ import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.ReadLevel;
 import dev.converge.multinode.suite.JsonHttp;
+import dev.converge.node.cluster.PeerHttp;
+import dev.converge.pekko.connection.Secret;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -156,7 +158,10 @@ final class HttpTour {
   /** Makes the requests that involve the region {@code us}, which has joined. */
   void acrossRegions() throws Exception {
     // A region that joins quickly never announces itself.
-    ok(http.post("/v1/replicas/introduce", Map.of("name", "us", "remote", workers.link("us-1"))));
+    String remote = workers.link("us-1");
+    ok(
+        http.with(PeerHttp.SIGNATURE_HEADER, new Secret("the-test-cluster").sign("us " + remote))
+            .post("/v1/replicas/introduce", Map.of("name", "us", "remote", remote)));
     writeEverywhere();
     backUpAForeignFile();
     meetInARoom();
