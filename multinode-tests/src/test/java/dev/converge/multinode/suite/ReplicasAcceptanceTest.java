@@ -214,7 +214,7 @@ class ReplicasAcceptanceTest extends Scenario {
     try (ClaimRace race = new ClaimRace(cluster, "local-", "local")) {
       // The isolated node's claims are the earlier ones, and the majority cannot know of them.
       nodes.cut(3, 1, 2);
-      during(race, step, () -> {}, () -> {});
+      during(race, step, () -> {}, null);
       nodes.heal();
       List<String> violations = race.violations(nodes);
       assertThat(violations).isNotEmpty();

@@ -125,8 +125,9 @@ public record JdbcActorBackup(DatabaseAddress server) implements BackupPart {
           throw new IOException("the backup has rows of an unknown table of persistent actors");
         }
         String insert =
-            "INSERT INTO %1$s SELECT * FROM json_populate_recordset(NULL::%1$s, ?::json)";
-        try (PreparedStatement statement = open.prepareStatement(insert.formatted(parts[0]))) {
+            "INSERT INTO %1$s SELECT * FROM json_populate_recordset(NULL::%1$s, ?::json)"
+                .formatted(parts[0]);
+        try (PreparedStatement statement = open.prepareStatement(insert)) {
           statement.setString(1, parts[1]);
           statement.executeUpdate();
         }
