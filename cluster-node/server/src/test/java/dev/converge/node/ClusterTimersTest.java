@@ -44,6 +44,7 @@ class ClusterTimersTest {
   @BeforeAll
   static void start(@TempDir Path folder) {
     cluster = new ClockedCluster(folder, 3, CLOCK, () -> DatabaseConfig.DEFAULT);
+    cluster.settings("converge.replicas.suspend-after = off"); // as with one partition
     cluster.start(Alarms.DEPLOYMENT, 0, 1, 2);
   }
 
