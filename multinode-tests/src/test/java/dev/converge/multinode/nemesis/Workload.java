@@ -68,7 +68,7 @@ final class Workload {
     }
   }
 
-  /** Returns all keys that anybody has written to, or tried to. */
+  /** Returns all keys that anybody has read or written, or tried to. */
   Set<String> keys() {
     return new TreeSet<>(keys);
   }
@@ -100,7 +100,9 @@ final class Workload {
           remove(client, session, node, some[0], some[1]);
         }
       } else if (kind.isDocument() || dice == 7) {
-        history(client, session, node, kind == Keys.DATA ? Keys.CART.key(id()) : key);
+        String entity = kind == Keys.DATA ? Keys.CART.key(id()) : key;
+        keys.add(entity);
+        history(client, session, node, entity);
       } else {
         read(client, session, node, key, level);
       }

@@ -83,6 +83,8 @@ final class TeamSimulation implements AutoCloseable {
     this.accounts = new Accounts(folder);
     TestClock clock = TestClock.inThePast();
     this.cluster = new ClockedCluster(folder, NODES, clock, Lifecycle.SQLITE, accounts);
+    // The operator also writes at an isolated node, and expects each write to succeed.
+    cluster.settings("converge.replicas.suspend-after = off");
     this.traffic = new TeamTraffic(cluster, clock);
     this.pages = new TeamPages(cluster, new Random(~seed * 0x9E3779B97F4A7C15L), USERS, log);
   }
