@@ -95,6 +95,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   private boolean accepts;
   private boolean over;
   private long agedMillis;
+  private long sampledMillis;
 
   /**
    * Creates a member from its stored state.
@@ -202,7 +203,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
 
   /** Runs the periodic work. */
   void tick() {
-    majority.tick(lossCheck.hasAllVotes() || lifecycle.awaited().isEmpty());
+    majority.tick(absence.mayHandOver());
     if (outdated.holds()) {
       outdated.tick();
       return;
@@ -289,14 +290,15 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   private void ageIfDue() {
     long now = context.clock.wallMillis().getAsLong();
     if (accepts
-        && Math.abs(now - agedMillis) >= context.settings.floorInterval().toMillis()
+        && isIntervalAfter(agedMillis, now)
         && epochs.isActive()
         && refusesWrites() == null
         && reachesMajority()) {
       ClockVote vote = context.clock.vote();
       if (vote.isContested()) {
         // A sample deletes nothing. It is safe if it is dated no earlier than true time.
-        if (vote.latest() <= now) {
+        if (vote.latest() <= now && isIntervalAfter(sampledMillis, now)) {
+          sampledMillis = now;
           floors.sample(frontiers.now().stable());
         }
         return;
@@ -305,6 +307,10 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
       floors.tick(frontiers.now().stable());
       frontiers.tick(context.clock.now(), context.clock.trustedMillis(), progress.applied());
     }
+  }
+
+  private boolean isIntervalAfter(long last, long now) {
+    return Math.abs(now - last) >= context.settings.floorInterval().toMillis();
   }
 
   /** Without a majority, a floor row would be a tail although nobody has written. */
