@@ -16,14 +16,16 @@
       <groupId>dev.converge</groupId>
       <artifactId>converge-node-store</artifactId>
     </dependency>
-    <!-- Durable files, and the address of a broker in the configuration. -->
-    <dependency>
-      <groupId>dev.converge</groupId>
-      <artifactId>converge-edge-protocol</artifactId>
-    </dependency>
+    <!-- Only for the address of a broker in the configuration. -->
     <dependency>
       <groupId>dev.converge</groupId>
       <artifactId>converge-edge-mqtt</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>dev.converge</groupId>
+          <artifactId>converge-edge-protocol</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
