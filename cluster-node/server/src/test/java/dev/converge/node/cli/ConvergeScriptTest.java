@@ -172,7 +172,10 @@ class ConvergeScriptTest {
 
     assertThat(run(25, building, "status")).doesNotContain(preparing);
     assertThat(run(25, building, "local")).contains(preparing, "Main local");
-    assertThat(target.resolve("converge-build.log")).content().contains("AOTCacheOutput");
+    assertThat(target.resolve("converge-build.log"))
+        .content()
+        .contains("AOTCacheOutput")
+        .doesNotContain("AOTRecordTraining");
     assertThat(run(25, building, "node")).doesNotContain(preparing);
 
     Path prepared = target.resolve("converge.prepared-" + Runtime.version().feature());
@@ -241,6 +244,10 @@ class ConvergeScriptTest {
     String cache = lib.toRealPath().resolve("classes-25.jsa").toString();
     assertThat(run(25, Map.of(), "node")).doesNotContain("AOTCache");
     assertThat(run(25, Map.of(), "prepare")).contains("-XX:AOTCacheOutput=" + cache, portable);
+    assertThat(run(25, Map.of(), "prepare")).doesNotContain("AOTRecordTraining");
+    assertThat(run(25, Map.of("CONVERGE_JAVA_OPTS", "-XX:TieredStopAtLevel=1"), "prepare"))
+        .as("profiles that would keep a node from optimizing")
+        .contains("-XX:-AOTRecordTraining");
     Files.createFile(Path.of(cache));
     assertThat(run(25, Map.of(), "node"))
         .contains("-XX:AOTCache=" + cache, "-Xlog:aot*=off", portable);

@@ -264,7 +264,7 @@ final class Checkout {
     ProcessBuilder builder =
         new ProcessBuilder(root.resolve("converge").toString(), "prepare", "--training", "0");
     builder.environment().put("CONVERGE_BUILD", "never");
-    builder.environment().put("CONVERGE_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+    builder.environment().remove("CONVERGE_JAVA_OPTS");
     start(builder, Redirect.appendTo(log.toFile())).waitFor();
     Files.writeString(prepared, "\n");
   }

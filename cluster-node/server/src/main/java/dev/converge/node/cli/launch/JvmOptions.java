@@ -34,13 +34,18 @@ public record JvmOptions(int version, String chosen) {
           "-Xlog:cds=off",
           "-Xlog:aot*=off",
           "-XX:+UnlockDiagnosticVMOptions",
-          "-XX:-AOTAdapterCaching");
+          "-XX:-AOTAdapterCaching",
+          // By default, code that the training did not optimize must get 100 to 250 times as hot as
+          // without an archive before it is.
+          "-XX:Tier0ProfileDelayFactor=1",
+          "-XX:Tier2ProfileDelayFactor=1");
 
   /** From this Java version on, setting a final field by reflection needs a flag. */
   private static final int GUARDS_FINAL_FIELDS = 26;
 
   private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w*GC\\b");
 
+  private static final Pattern NO_OPTIMIZER = Pattern.compile("-XX:TieredStopAtLevel=[0-3]");
   private static final Pattern SHARING =
       Pattern.compile(
           "-Xshare:|-XX:(SharedArchiveFile|SharedClassListFile|DumpLoadedClassList"
@@ -63,6 +68,14 @@ public record JvmOptions(int version, String chosen) {
   /** Returns whether the user has configured class sharing. The JVM may then refuse an archive. */
   public boolean choosesSharing() {
     return SHARING.matcher(chosen).find();
+  }
+
+  /**
+   * Returns the options for the training of an archive. A node never optimizes a method that a
+   * training has compiled with C1 alone, so such a training records only classes.
+   */
+  List<String> training() {
+    return NO_OPTIMIZER.matcher(chosen).find() ? List.of("-XX:-AOTRecordTraining") : List.of();
   }
 
   /** Returns the permissions for Pekko's mailboxes, SQLite, and decoding of ordinary classes. */

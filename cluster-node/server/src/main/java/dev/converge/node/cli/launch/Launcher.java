@@ -80,7 +80,8 @@ final class Launcher {
     return switch (command) {
       case "node" -> ofNode(jvm);
       case "example" -> List.of("-Dconverge.log.level=WARN");
-      case "migrate", "prepare", "replay", "java" -> List.of();
+      case "prepare" -> jvm.training();
+      case "migrate", "replay", "java" -> List.of();
       // These commands hold one page, which can have 16 MB of JSON.
       case "get", "list", "find", "history", "run", "feed", "data" ->
           List.of("-Xmx512m", "-XX:TieredStopAtLevel=1");

@@ -79,14 +79,6 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
     // Inline less: several JVMs that share a few cores otherwise spend minutes on compiling.
     options.addAll(
         List.of("-XX:FreqInlineSize=70", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=6"));
-    // Compile later: with the default thresholds, compiling takes half the CPU time of a start.
-    options.addAll(
-        List.of(
-            "-XX:Tier3InvocationThreshold=600",
-            "-XX:Tier3MinInvocationThreshold=300",
-            "-XX:Tier3CompileThreshold=6000"));
-    // But optimize sooner, even while the compiler is behind: code that still profiles is slow.
-    options.addAll(List.of("-XX:Tier4InvocationThreshold=3000", "-XX:Tier4LoadFeedback=20"));
     JvmOptions jvm = jvm(javaVersion, inherited);
     if (!jvm.choosesCollector()) {
       // The serial collector stops a node for as long as it takes to trace the whole heap.

@@ -23,6 +23,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Two temporary nodes in this JVM, whose requests make it load and compile the code that a real
@@ -44,6 +46,8 @@ public final class TrainingCluster implements AutoCloseable {
   /** The JDK keeps no more idle connections to one server. */
   private static final int CALLERS = 5;
 
+  private static final int CART_ITEMS = 4;
+  private static final String CONTEXT = "Converge-Context";
   private static final int TIMEOUT_MILLIS = 15_000;
 
   /** Keeps the requests out of the traces that this process may export. */
@@ -151,18 +155,37 @@ public final class TrainingCluster implements AutoCloseable {
     send(document + level, "{\"command\":\"patch\",\"fields\":{\"n\":" + random.nextInt() + "}}");
     send(key + level, "{\"type\":\"gcounter\",\"op\":\"increment\"}");
     send(List.of(counter, document, key).get(random.nextInt(3)), "");
+    fillCart(random);
+  }
+
+  /** Creates an entity, and writes to it in a session and with keys, as the clients do. */
+  private void fillCart(Random random) {
+    String cart = "/v1/entities/cart/c" + random.nextLong() + "?timeout=10s";
+    Map<String, String> headers = new HashMap<>();
+    for (int item = 0; item < CART_ITEMS; item++) {
+      headers.put("Idempotency-Key", "k" + random.nextLong());
+      String context = send(cart, "{\"command\":\"add\",\"item\":\"i" + item + "\"}", headers);
+      headers.compute(CONTEXT, (name, earlier) -> context);
+    }
+  }
+
+  private void send(String path, String body) {
+    var unused = send(path, body, Map.of());
   }
 
   /**
    * Uses the JDK's oldest client, whose code takes the least time from the nodes and the compiler.
+   *
+   * @return the response's context token, if it has one
    */
-  private void send(String path, String body) {
+  private @Nullable String send(String path, String body, Map<String, String> headers) {
     try {
       HttpURLConnection connection =
           (HttpURLConnection) URI.create(url() + path).toURL().openConnection(Proxy.NO_PROXY);
       connection.setReadTimeout(TIMEOUT_MILLIS);
       connection.setRequestProperty("Authorization", "Bearer " + token);
       connection.setRequestProperty("traceparent", UNSAMPLED);
+      headers.forEach(connection::setRequestProperty);
       if (!body.isEmpty()) {
         connection.setDoOutput(true);
         connection.setRequestProperty("Content-Type", "application/json");
@@ -174,6 +197,7 @@ public final class TrainingCluster implements AutoCloseable {
         response.readAllBytes();
       }
       succeeded.add(isSuccess ? 1 : 0);
+      return connection.getHeaderField(CONTEXT);
     } catch (IOException e) {
       throw new UncheckedIOException("a request to the temporary node has failed", e);
     }
