@@ -444,27 +444,31 @@ public final class ConvergeClient implements AutoCloseable {
         throw new IllegalStateException(
             "no nodes are configured; add at least one, such as http://127.0.0.1:8551");
       }
-      Exchanges exchanges = new Exchanges(client());
+      Exchanges exchanges = exchanges();
       Nodes known = new Nodes(nodes, System.nanoTime());
       HostSearch search = new HostSearch(exchanges, known, workers, limits.attempt());
       return new ConvergeClient(
           new Transport(known, search, exchanges, limits, keys, token, onConnect), new Session());
     }
 
-    private HttpClient client() {
+    private Exchanges exchanges() {
       if (http != null) {
         if (trusted != null) {
           throw new IllegalStateException(
               "trust(...) cannot be combined with http(...); set an SSLContext on your"
                   + " HttpClient instead");
         }
-        return http;
+        return new Exchanges(http);
       }
-      HttpClient.Builder own =
-          HttpClient.newBuilder()
-              .version(HttpClient.Version.HTTP_1_1)
-              .connectTimeout(Duration.ofSeconds(2));
-      return trusted == null ? own.build() : own.sslContext(trusted).build();
+      SSLContext tls = trusted;
+      return new Exchanges(
+          () -> {
+            HttpClient.Builder own =
+                HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .connectTimeout(Duration.ofSeconds(2));
+            return tls == null ? own : own.sslContext(tls);
+          });
     }
   }
 }

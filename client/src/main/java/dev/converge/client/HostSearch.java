@@ -3,7 +3,6 @@ package dev.converge.client;
 import java.net.URI;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -85,7 +84,7 @@ final class HostSearch {
   private void ask(Nodes.Node node) {
     CompletableFuture.completedFuture(node.url())
         .thenApply(url -> HttpRequest.newBuilder(Transport.at(url, "/health/live")).timeout(limit))
-        .thenCompose(request -> exchanges.send(request.build(), BodyHandlers.discarding()))
+        .thenCompose(request -> exchanges.text(request.build()))
         .whenComplete(
             (response, error) -> {
               if (error == null) {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -41,9 +40,6 @@ final class Request {
    * reached again.
    */
   private static final int MOST_OTHER_RUNS = 3;
-
-  private static final HttpResponse.BodyHandler<String> TEXT =
-      HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8);
 
   private final Transport transport;
   private final String method;
@@ -311,7 +307,7 @@ final class Request {
       Duration limit,
       Consumer<HttpResponse<String>> onResponse,
       Consumer<Throwable> onFailure) {
-    CompletableFuture<HttpResponse<String>> exchange = transport.exchanges().send(request, TEXT);
+    CompletableFuture<HttpResponse<String>> exchange = transport.exchanges().text(request);
     underWay = exchange;
     if (isStopped()) {
       stop();

@@ -175,8 +175,8 @@ final class Transport {
               + node.getRawAuthority().replaceFirst(".*@", "")
               + " has an underscore, which Java's HTTP client refuses; use an alias or an IP address");
     }
-    return node.resolve(
-        Objects.toString(node.getRawPath(), "").replaceFirst("(/v1)?/*$", "") + path);
+    String prefix = Objects.toString(node.getRawPath(), "");
+    return node.resolve(prefix.isEmpty() ? path : prefix.replaceFirst("(/v1)?/*$", "") + path);
   }
 
   /** Reports that a subscription is about to connect to {@code node}. */
