@@ -2,9 +2,8 @@
 folder=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$folder"' EXIT
 
-# Nodes get the full JIT compiler, as in production, unless COMPILER is "default". Unlike --compiler, this option also works
-# for releases.
-[ "${COMPILER:-}" = default ] || export CONVERGE_JAVA_OPTS="-XX:TieredStopAtLevel=4 ${CONVERGE_JAVA_OPTS:-}"
+# Nodes get the full JIT compiler, as in production. Unlike --compiler, this option also works for releases.
+export CONVERGE_JAVA_OPTS="-XX:TieredStopAtLevel=4 ${CONVERGE_JAVA_OPTS:-}"
 
 # Waits until the last background job has logged a text.
 await() { # TEXT LOG
@@ -17,7 +16,6 @@ await() { # TEXT LOG
 # Starts a local cluster in a folder of that name; CONVERGE names the command of another checkout or a package.
 start() { # NAME OPTIONS...
   "${CONVERGE:-./converge}" local --fresh --data "$folder/$1" "${@:2}" >"$folder/$1.log" 2>&1 &
-  supervisor=$!
   await 'The cluster is up' "$folder/$1.log"
 }
 

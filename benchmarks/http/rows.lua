@@ -5,14 +5,6 @@ local token = os.getenv("TOKEN") or ""
 if token ~= "" then wrk.headers["Authorization"] = "Bearer " .. token end
 local json = {["Content-Type"] = "application/json", ["Authorization"] = wrk.headers["Authorization"]}
 
-local function entity(level)
-  return wrk.format("POST", "/v1/entities/counter/c" .. math.random(1000) .. level, json, '{"command":"increment"}')
-end
-
-local function key(level)
-  return wrk.format("POST", "/v1/data/key-" .. math.random(100000) .. level, json, '{"type":"gcounter","op":"increment"}')
-end
-
 -- One of 1,000 keys, in base64.
 local function etcd_key() return '"key":"a2V5' .. string.format("%04d", math.random(0, 999)) .. '"' end
 
@@ -32,16 +24,9 @@ local rows = {
   ["increments of one entity"] = function()
     return wrk.format("POST", "/v1/entities/stock/hot?timeout=30s", json, '{"command":"edit","edits":[{"op":"increment","path":"count","value":1}]}')
   end,
-  ["etcd: put"] = function()
-    -- Base64, as etcd's gateway wants it: key0000 to key9999.
-    return wrk.format("POST", "/v3/kv/put", json, '{"key":"a2V5' .. string.format("%04d", math.random(0, 9999)) .. '","value":"dmFsdWU="}')
+  ["commands to 1,000 entities"] = function()
+    return wrk.format("POST", "/v1/entities/counter/c" .. math.random(1000), json, '{"command":"increment"}')
   end,
-  ["commands to 1,000 entities"] = function() return entity("") end,
-  ["increments of 100,000 keys"] = function() return key("") end,
-  ["commands, write=majority"] = function() return entity("?write=majority") end,
-  ["increments, write=majority"] = function() return key("?write=majority") end,
   ["GET of a key"] = function() return wrk.format("GET", "/v1/data/key-1") end,
-  -- beside-etcd.sh creates these keys first.
-  ["GET of 100,000 keys"] = function() return wrk.format("GET", "/v1/data/key-" .. math.random(100000)) end,
 }
 request = rows[row]

@@ -34,7 +34,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
-/** Converge's store, in memory or with a database for each node. */
+/** Converge's store, in memory or with a database for each node, whose commits are flushed. */
 final class ConvergeStoreSide implements StoreSide {
   private final boolean isDurable;
   private final int nodes;
@@ -71,10 +71,10 @@ final class ConvergeStoreSide implements StoreSide {
         nodes,
         StoreLimits.DEFAULT,
         ForkJoinPool.commonPool(),
-        isDurable ? StoreDatabase.open(folder(), false) : null);
+        isDurable ? StoreDatabase.open(folder(), true) : null);
   }
 
-  private static Path folder() {
+  static Path folder() {
     try {
       return Files.createTempDirectory("store-report");
     } catch (IOException e) {

@@ -1,5 +1,6 @@
 package dev.converge.benchmarks;
 
+import com.typesafe.config.ConfigUtil;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +43,14 @@ final class PekkoStoreSide implements StoreSide {
                 + settings);
   }
 
+  /** Returns a side that saves every key in LMDB before it responds. */
+  static PekkoStoreSide durable() {
+    String directory = ConvergeStoreSide.folder().resolve("ddata").toString();
+    return new PekkoStoreSide(
+        "pekko.cluster.distributed-data.durable { keys = [\"*\"], lmdb.dir = %s }"
+            .formatted(ConfigUtil.quoteString(directory)));
+  }
+
   @Override
   public void addNode() {
     ActorSystem system = systems.start(0);
@@ -53,9 +62,17 @@ final class PekkoStoreSide implements StoreSide {
   private <D extends ReplicatedData> CompletionStage<?> update(
       int node, Key<D> key, D empty, Function<D, D> change) {
     return Patterns.ask(
-        replicators.get(node),
-        new Replicator.Update<>(key, empty, Replicator.writeLocal(), change),
-        TIMEOUT);
+            replicators.get(node),
+            new Replicator.Update<>(key, empty, Replicator.writeLocal(), change),
+            TIMEOUT)
+        // Without an executor, Scala's stage would start a thread for each response.
+        .thenAcceptAsync(
+            response -> {
+              if (!(response instanceof Replicator.UpdateSuccess)) {
+                throw new IllegalStateException(response.toString());
+              }
+            },
+            Runnable::run);
   }
 
   private <D extends ReplicatedData> long read(int node, Key<D> key, Function<D, Long> view) {

@@ -14,10 +14,12 @@ import java.util.concurrent.TimeUnit;
  * table.
  *
  * <p>Arguments, all optional: {@code rows=latency,counter,few,keys,elements,join,set,churn,heap},
- * {@code sides=converge,durable,actors,durable-actors,pekko,tuned,hazelcast}, {@code
+ * {@code sides=converge,durable,actors,durable-actors,pekko,pekko-durable,tuned,hazelcast}, {@code
  * updates=1000000}, {@code latencies=500}, {@code joinKeys=100000}, {@code set=100000}, {@code
  * churn=1000000}, {@code heapKeys=500000} and {@code heap=2g}. The row {@code heap} runs three
- * processes with so much heap, of Converge alone: a heap that is shared says little.
+ * processes with so much heap, of Converge alone: a heap that is shared says little. The side
+ * {@code pekko-durable} needs the JVM options {@code --add-opens=java.base/java.nio=ALL-UNNAMED
+ * --add-opens=java.base/sun.nio.ch=ALL-UNNAMED}.
  */
 public final class StoreReport {
   private final SideBySide<StoreSide.Factory> report;
@@ -29,6 +31,7 @@ public final class StoreReport {
     all.put("actors", () -> new ConvergeStoreSide(false, 3, true));
     all.put("durable-actors", () -> new ConvergeStoreSide(true, 3, true));
     all.put("pekko", () -> new PekkoStoreSide(PekkoStoreSide.DEFAULT));
+    all.put("pekko-durable", PekkoStoreSide::durable);
     all.put("tuned", () -> new PekkoStoreSide(PekkoStoreSide.TUNED));
     all.put("hazelcast", HazelcastStoreSide::new);
     this.report = new SideBySide<>(args, all);
