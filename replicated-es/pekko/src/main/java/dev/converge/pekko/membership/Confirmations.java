@@ -83,7 +83,9 @@ final class Confirmations {
           Wait wait = new Wait(replicas, rows, isUrgent, now, now + limit.toNanos(), done);
           if (!settles(wait)) {
             waits.add(wait);
-            if (isUrgent) {
+            if (isUrgent && replicas == 0) {
+              context.link.hurryMajority();
+            } else if (isUrgent) {
               context.link.hurry();
             }
             sweep();

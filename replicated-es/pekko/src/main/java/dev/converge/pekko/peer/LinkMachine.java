@@ -16,7 +16,9 @@ import dev.converge.pekko.wire.PeerMessage;
 import dev.converge.pekko.wire.PeerMessage.Hello;
 import dev.converge.pekko.wire.PeerMessage.Progress;
 import dev.converge.pekko.wire.PeerMessage.Rows;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -53,7 +55,7 @@ final class LinkMachine {
   static final String SESSION_FIELD = "sync_session_id";
 
   /** The number of local rows in a commit from which more are expected soon. */
-  private static final int MANY = 6;
+  private static final int MANY = 2;
 
   /**
    * The send interval under load, in milliseconds: a peer's commit costs as much as dozens of rows,
@@ -544,6 +546,24 @@ final class LinkMachine {
     }
   }
 
+  /**
+   * Works like {@link #hurry}, but only for as many peers as complete a majority: those that have
+   * confirmed the most. The others get the rows with the next tick, and in fewer commits.
+   */
+  void hurryMajority() {
+
+    if (sendable < last) {
+      long now = millis.getAsLong();
+      List<Peer> ahead = new ArrayList<>(peers.values());
+      ahead.removeIf(peer -> !peer.peering.isUp());
+      ahead.sort(Comparator.comparingLong(peer -> -peer.sender.acked()));
+      for (Peer peer : ahead.subList(0, Math.min(ahead.size(), (peers.size() + 1) / 2))) {
+        peer.hurried = last;
+        pump(peer, now);
+      }
+    }
+  }
+
   /** Sends a status message at once, if that is a peer. */
   void report(String name) {
     Peer peer = peers.get(name);
@@ -576,9 +596,10 @@ final class LinkMachine {
         || !membership.sendsOwnRows()) {
       return;
     }
-    for (LogSender.Step step = peer.sender.step(now, sendable);
+    long end = Math.max(sendable, peer.hurried);
+    for (LogSender.Step step = peer.sender.step(now, end);
         step != null;
-        step = peer.sender.step(now, sendable)) {
+        step = peer.sender.step(now, end)) {
       if (step instanceof LogSender.Step.Send send) {
         peer.rowsSent += send.rows().size();
         effects.send(peer.name, new Rows(send.rows(), false));

@@ -22,6 +22,9 @@ final class Peer {
   /** True if a status message is due at the next tick, or after a while without one. */
   boolean tellSoon;
 
+  /** The end of the own rows that it gets before the other peers. */
+  long hurried;
+
   boolean tellNextTick;
 
   /** Whether it stores and acknowledges what is pushed, by its last status message. */

@@ -508,6 +508,12 @@ public final class PeerLink implements LinkSide, AutoCloseable {
   }
 
   @Override
+  public void hurryMajority() {
+    tellCommitted();
+    machine.hurryMajority();
+  }
+
+  @Override
   public void report(String peer) {
     hurry();
     machine.report(peer);

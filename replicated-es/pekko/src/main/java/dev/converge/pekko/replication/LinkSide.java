@@ -66,6 +66,11 @@ public interface LinkSide {
   /** Sends delayed rows at once, because a caller is waiting for replication. */
   void hurry();
 
+  /** Works like {@link #hurry}, but only for as many peers as complete a majority. */
+  default void hurryMajority() {
+    hurry();
+  }
+
   /**
    * Schedules a status message after a change in the replica set, the promises, or the rows that
    * may be stored.

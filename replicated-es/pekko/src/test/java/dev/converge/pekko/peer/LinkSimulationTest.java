@@ -8,6 +8,7 @@ import dev.converge.pekko.peer.LinkWorld.Node;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.PeerMessage;
 import dev.converge.pekko.wire.RowHash;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
@@ -199,6 +200,36 @@ class LinkSimulationTest {
       world.run(5); // the way and the other commit
       assertThat(world.node(2).log.held()).isEqualTo(world.node(0).log.held());
     }
+  }
+
+  @Test
+  void a_majority_write_hurries_to_one_of_two_peers_and_to_the_other_once_that_is_silent() {
+    LinkWorld world = calm(3, LinkSettings.DEFAULT);
+    world.most = 1;
+    world.nodes.forEach(node -> node.commitDelay = 1);
+    world.sent.clear();
+    for (int i = 0; i < 40; i++) {
+      writeForMajority(world);
+      assertThat(List.of(world.node(1).log.held(), world.node(2).log.held()))
+          .contains(world.node(0).log.held());
+    }
+    assertThat(world.sent.get("Rows")).as("fewer than two for each write").isBetween(40, 60);
+    world.run(25);
+    assertThat(world.node(2).log.held()).isEqualTo(world.node(1).log.held());
+
+    world.cut(0, 1);
+    for (int i = 0; i < 20; i++) {
+      writeForMajority(world);
+      if (i >= 5) {
+        assertThat(world.node(2).log.held()).isEqualTo(world.node(0).log.held());
+      }
+    }
+  }
+
+  private static void writeForMajority(LinkWorld world) {
+    world.node(0).commit(10);
+    world.node(0).machine().hurryMajority();
+    world.run(5);
   }
 
   @Test
