@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -366,6 +367,36 @@ class EntityTroubleTest {
     n1.close();
     assertThat(cluster.start("n1", idle, Board.TYPE).entities.conflicted())
         .containsExactly(new EntityKey("board", "b"));
+  }
+
+  @Test
+  void a_peer_loads_only_the_entities_whose_events_are_concurrent() {
+    Set<String> loaded = ConcurrentHashMap.newKeySet();
+    EntityType<Board.Command, Board.Event, Board.State> watched =
+        EntityType.<Board.Command, Board.Event, Board.State>of(
+                "board",
+                Board.Event.class,
+                id -> {
+                  loaded.add(id);
+                  return new Board();
+                })
+            .withEscalation();
+    TestCluster.Node n1 = cluster.start("n1", watched);
+    TestCluster.Node n2 = cluster.start("n2", Board.TYPE);
+    TestCluster.Node n3 = cluster.start("n3", Board.TYPE);
+    for (String id : List.of("in-turn", "late")) {
+      join(n2.get(Board.TYPE, id).run(Board.Command.pin("e1", "first")));
+    }
+    cluster.shipAll();
+    join(n3.get(Board.TYPE, "in-turn").run(Board.Command.pin("e2", "second")));
+
+    join(n2.get(Board.TYPE, "late").run(Board.Command.pin("e2", "here")));
+    join(n3.get(Board.TYPE, "late").run(Board.Command.pin("e2", "there")));
+    cluster.shipAll();
+
+    eventually(
+        () -> assertThat(n1.entities.conflicted()).containsExactly(new EntityKey("board", "late")));
+    assertThat(loaded).contains("late").doesNotContain("in-turn");
   }
 
   @Test

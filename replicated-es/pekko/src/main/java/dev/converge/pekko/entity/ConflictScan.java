@@ -126,15 +126,18 @@ final class ConflictScan {
 
   private boolean needsCheck(LogRow row, LogEntry.Event event) {
     String type = Keys.typeOf(event.key());
-    if (escalating.contains(type)) {
-      return runtime.directory().slot(event.key()) == null; // a live entity reports by itself
-    }
-    if (!settingAside.contains(type)) {
+    boolean escalates = escalating.contains(type);
+    // A live entity reports its conflicts by itself.
+    if (escalates ? runtime.directory().slot(event.key()) != null : !settingAside.contains(type)) {
       return false;
     }
     try {
       long seen = event.record().context().size();
-      return writes.add(event.key(), row, seen, runtime.log().lineage())
+      boolean mayBeConcurrent =
+          escalates
+              ? seen != runtime.log().rowsBefore(event.key(), row.position())
+              : writes.add(event.key(), row, seen, runtime.log().lineage());
+      return mayBeConcurrent
           || event.record().fields().originalTime() != null
           || isListed.test(event.key());
     } catch (WireException e) {

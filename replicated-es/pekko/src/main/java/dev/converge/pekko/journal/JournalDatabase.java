@@ -26,7 +26,6 @@ import dev.converge.pekko.journal.history.TimeSpan;
 import dev.converge.pekko.journal.index.EntityIndex;
 import dev.converge.pekko.journal.index.ErasedEntities;
 import dev.converge.pekko.journal.index.RecentRuns;
-import dev.converge.pekko.journal.index.StoredKeyFilter;
 import dev.converge.pekko.journal.row.EntryColumns;
 import dev.converge.pekko.journal.row.ExportCodec;
 import dev.converge.pekko.journal.row.ReplicaTable;
@@ -89,7 +88,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   private final JournalTransfer transfer;
   private final CompletableFuture<Throwable> ended;
   private final ErasedEntities erased = new ErasedEntities();
-  private final StoredKeyFilter keys;
+  private final EntityIndex index;
   private final FileScrubber scrubber;
   private final Eraser eraser;
   private final RowRepair repair;
@@ -115,7 +114,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     this.ended = connections.ownership().ended();
     this.self = self;
     this.replicas = replicas;
-    EntityIndex index = new EntityIndex(group.partitions());
+    this.index = new EntityIndex(group.partitions());
     this.reader =
         new LogReader(backend, pool, replicas, index, erased, new RecentRuns(group.partitions()));
     this.times = new LogTimes(backend, pool, replicas);
@@ -139,8 +138,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
         new IdleCompaction(
             compactor, reader, snapshots, commits, index, transfer::isExporting, wallMillis);
     this.space = SpaceReclaimer.start(writing, threads.space(ended));
-    this.keys = index.keys();
-    keys.read(pool, threads.loading(ended));
+    index.keys().read(pool, threads.loading(ended));
   }
 
   /**
@@ -218,7 +216,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
    * default is that of the heap.
    */
   public void useBudget(MemoryBudget budget) {
-    keys.useBudget(budget);
+    index.keys().useBudget(budget);
   }
 
   /** Returns this replica's id, which lives as long as the database. */
@@ -438,7 +436,12 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
 
   @Override
   public boolean mayHave(String key) {
-    return keys.mayHave(key);
+    return index.keys().mayHave(key);
+  }
+
+  @Override
+  public int rowsBefore(String key, long position) {
+    return index.rowsBefore(key, position);
   }
 
   @Override
@@ -518,7 +521,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
 
   /** Returns the snapshots of an entity that can be read, newest first. */
   public List<StoredSnapshot> checkpoints(String persistenceId) {
-    return isErased(persistenceId) || !keys.mayHaveSnapshot(persistenceId)
+    return isErased(persistenceId) || !index.keys().mayHaveSnapshot(persistenceId)
         ? List.of()
         : read("the snapshots of " + persistenceId, () -> snapshots.readable(persistenceId));
   }
@@ -533,7 +536,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
 
   /** Works like {@link #checkpointsWithDamaged(String)} for the newest snapshots only. */
   public List<StoredSnapshot> checkpointsWithDamaged(String persistenceId, int limit) {
-    return isErased(persistenceId) || !keys.mayHaveSnapshot(persistenceId)
+    return isErased(persistenceId) || !index.keys().mayHaveSnapshot(persistenceId)
         ? List.of()
         : read(
             "the snapshots of " + persistenceId, () -> snapshots.withDamaged(persistenceId, limit));
@@ -845,7 +848,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   /** Waits for the commit in flight, fails the waiting writes, and releases the database. */
   @Override
   public void close() {
-    keys.close();
+    index.keys().close();
     eraser.close();
     commits.close();
     space.close();

@@ -192,6 +192,14 @@ public interface ReplicaLog {
   }
 
   /**
+   * Returns how many rows an entity has had before the one at a position; -1 if that is not known.
+   * Answers from memory, and so knows only entities that were created recently.
+   */
+  default int rowsBefore(String key, long position) {
+    return -1;
+  }
+
+  /**
    * Runs a load of an entity, during which compaction does not replace all its rows with a snapshot
    * that the load has not seen.
    */

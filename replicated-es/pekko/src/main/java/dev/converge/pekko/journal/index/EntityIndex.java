@@ -67,8 +67,23 @@ public final class EntityIndex {
 
   /** Ascending positions of one entity. */
   private static final class Positions {
+    private static final long INCOMPLETE = -1;
+
     private long[] positions = new long[1];
     private int size;
+
+    /** The {@link EntityIndex#version} during which these are all rows that the entity has had. */
+    private long completeIn;
+
+    Positions(long completeIn) {
+      this.completeIn = completeIn;
+    }
+
+    synchronized int before(long position, long version) {
+      return completeIn == version
+          ? Math.max(-1, Arrays.binarySearch(positions, 0, size, position))
+          : -1;
+    }
 
     synchronized void add(long position) {
       if (size > 0 && positions[size - 1] >= position) {
@@ -104,6 +119,7 @@ public final class EntityIndex {
     }
 
     synchronized void remove(Set<Long> gone) {
+      completeIn = INCOMPLETE;
       int kept = 0;
       for (int i = 0; i < size; i++) {
         if (!gone.contains(positions[i])) {
@@ -126,14 +142,20 @@ public final class EntityIndex {
   public void add(String key, long position) {
     Positions positions = fresh.byKey.get(key);
     if (positions == null) {
+      positions = new Positions(keys.isNew(key) ? version() : Positions.INCOMPLETE);
       keys.add(key);
-      positions = new Positions();
       fresh.byKey.put(key, positions);
       fresh.sorted.put(key, positions);
     }
     positions.add(position);
     freshRows++;
     freshTo = Math.max(freshTo, position);
+  }
+
+  /** See {@code ReplicaLog.rowsBefore}. */
+  public int rowsBefore(String key, long position) {
+    Positions newest = fresh.byKey.get(key);
+    return newest == null ? -1 : newest.before(position, version());
   }
 
   /** Resets the state after all rows were dropped. */

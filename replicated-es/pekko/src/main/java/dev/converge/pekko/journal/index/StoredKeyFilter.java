@@ -64,6 +64,11 @@ public final class StoredKeyFilter implements AutoCloseable {
     return !isComplete || withSnapshot.mayContain(key);
   }
 
+  /** Returns true only if an entity has no stored data. Never starts loading the keys. */
+  boolean isNew(String key) {
+    return isComplete && !filter.mayContain(key);
+  }
+
   /** See {@code ReplicaLog.mayHave}. */
   public boolean mayHave(String key) {
     if (isComplete) {

@@ -117,6 +117,25 @@ class EntityRunsTest {
   }
 
   @Test
+  void earlier_rows_are_counted_only_while_memory_has_all_that_an_entity_ever_had() {
+    await(
+        database.store(
+            List.of(row(TWO, ++stored, "a"), row(TWO, ++stored, "b"), row(TWO, ++stored, "a"))));
+    assertThat(List.of(database.rowsBefore("a", 1), database.rowsBefore("a", 3)))
+        .containsExactly(0, 1);
+    assertThat(database.rowsBefore("a", 2)).as("a row of another entity").isEqualTo(-1);
+
+    await(database.saveCheckpoint("compacted", 1, new byte[] {1}));
+    await(database.store(List.of(row(TWO, ++stored, "compacted"))));
+    assertThat(database.rowsBefore("compacted", stored)).isEqualTo(-1);
+
+    database.close();
+    database = place.open();
+    await(database.store(List.of(row(TWO, ++stored, "a"))));
+    assertThat(database.rowsBefore("a", stored)).as("after a restart").isEqualTo(-1);
+  }
+
+  @Test
   void a_later_page_finds_rows_that_became_runs_after_the_first_page() {
     await(database.store(List.of(row(TWO, ++stored, "small"))));
     long first = database.entityRows("small", 0, 10).get(0).position();
