@@ -43,13 +43,24 @@ public sealed interface EntityMsg {
    * A request to run a command.
    *
    * @param command a command of the entity's type
+   * @param isInSession whether it must see all stored events, also those that a long fold is
+   *     merging
    */
   record Run(
       Object command,
       CommandRequest request,
       CompletableFuture<EntityAnswer<Object>> response,
-      WriteProgress progress)
-      implements Write {}
+      WriteProgress progress,
+      boolean isInSession)
+      implements Write {
+    public Run(
+        Object command,
+        CommandRequest request,
+        CompletableFuture<EntityAnswer<Object>> response,
+        WriteProgress progress) {
+      this(command, request, response, progress, false);
+    }
+  }
 
   /**
    * A request to decide a conflict.

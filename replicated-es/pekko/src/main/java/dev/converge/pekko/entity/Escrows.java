@@ -12,12 +12,12 @@ import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.threads.Timeouts;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -179,7 +179,7 @@ final class Escrows {
                         self.name(),
                         finalTime),
                 view));
-    return view.orTimeout(runtime.settings().askTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    return Timeouts.within(runtime.settings().askTimeout(), view);
   }
 
   CompletionStage<EntityAnswer<EscrowState>> distribute(String id, EscrowCommand.Distribute how) {

@@ -34,6 +34,7 @@ import dev.converge.pekko.entity.command.IssuedKey;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.command.Observation;
 import dev.converge.pekko.entity.command.OrderedRef;
+import dev.converge.pekko.entity.command.SessionRef;
 import dev.converge.pekko.entity.command.WriteProgress;
 import dev.converge.pekko.entity.storage.HistoryFold.Position;
 import dev.converge.pekko.entity.storage.PastEvent;
@@ -41,11 +42,13 @@ import dev.converge.pekko.journal.MissingData;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.threads.Timeouts;
 import dev.converge.pekko.trace.WriteTraces;
 import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.value.Copies;
 import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.context.Context;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +69,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A reference to the local replica of an entity. It waits for the requested consistency level. */
 public final class LocalRef<C, E, S>
-    implements Guardable<C, E, S>, BulkRef<C, E, S>, OrderedRef<C>, ActorLink.Source {
+    implements Guardable<C, E, S>,
+        BulkRef<C, E, S>,
+        OrderedRef<C>,
+        SessionRef<C, S>,
+        ActorLink.Source {
   /** The linearizable commands that an entity completes within one timeout, at the least. */
   private static final int TURNS_PER_TIMEOUT = 20;
 
@@ -154,17 +161,33 @@ public final class LocalRef<C, E, S>
 
   @Override
   public CompletionStage<EntityAnswer<S>> run(C command, RunOptions options) {
-    return run(command, null, options);
+    return run(command, null, false, options);
+  }
+
+  @Override
+  public CompletionStage<EntityAnswer<S>> runAfter(
+      SessionToken session, C command, RunOptions options) {
+    // These reach the entity as other messages, or read it before.
+    if (type.isLinearizable() || runtime.actors().handles(key) || IssuedKey.in(options) != null) {
+      return SessionRef.afterRead(this, session, options, () -> run(command, options));
+    }
+    return SessionWait.reach(runtime, partition, session, options.limit())
+        .thenCompose(Context.current().wrapFunction(here -> run(command, null, true, options)));
   }
 
   private CompletionStage<EntityAnswer<S>> run(
-      C given, @Nullable Predicate<EntityAnswer<?>> condition, RunOptions options) {
+      C given,
+      @Nullable Predicate<EntityAnswer<?>> condition,
+      boolean isInSession,
+      RunOptions options) {
     Escrows escrows = runtime.escrows;
     Object command = given;
     if (escrows != null && Escrow.is(type) && given instanceof EscrowCommand ofEscrow) {
       if (sale == null) {
         return Sale.run(
-            escrows, part -> true, outer -> within(outer).run(given, condition, options));
+            escrows,
+            part -> true,
+            outer -> within(outer).run(given, condition, isInSession, options));
       }
       command = sale.prepare(id, ofEscrow, options);
     }
@@ -176,7 +199,8 @@ public final class LocalRef<C, E, S>
                 prepared,
                 condition == null ? request : request.onlyIf(condition),
                 response,
-                progress));
+                progress,
+                isInSession));
   }
 
   /**
@@ -207,7 +231,7 @@ public final class LocalRef<C, E, S>
     if (type.isLinearizable()
         || level instanceof WriteLevel.Local
         || condition instanceof Observation) {
-      return run(command, test, options);
+      return run(command, test, false, options);
     }
     String refusal = DefaultLevels.conditionRefusal(type, level, batch != null);
     if (refusal != null) {
@@ -217,6 +241,7 @@ public final class LocalRef<C, E, S>
     return run(
         command,
         new CommandRequest.Ordered(test),
+        false,
         level.isFinal() ? options.withLevel(WriteLevel.local()) : options);
   }
 
@@ -737,8 +762,7 @@ public final class LocalRef<C, E, S>
     runtime.backlog().add(1);
     boolean isRead = work instanceof EntityMsg.Query<?>;
     return (CompletionStage<B>)
-        response
-            .orTimeout(deadline.left().toMillis(), TimeUnit.MILLISECONDS)
+        Timeouts.within(deadline.left(), response)
             .handle(
                 (value, error) -> {
                   runtime.backlog().finish(1);
@@ -751,8 +775,7 @@ public final class LocalRef<C, E, S>
 
   /** Waits for a linearizable command, which is no backlog while it waits for other nodes. */
   private <A> CompletionStage<A> awaitTurn(CompletableFuture<A> response, Deadline deadline) {
-    return response
-        .orTimeout(deadline.left().toMillis(), TimeUnit.MILLISECONDS)
+    return Timeouts.within(deadline.left(), response)
         .handle(
             (value, error) -> {
               if (error instanceof TimeoutException) {

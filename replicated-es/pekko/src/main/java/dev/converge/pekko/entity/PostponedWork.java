@@ -63,7 +63,8 @@ final class PostponedWork {
     }
     if (work instanceof EntityMsg.Run run) {
       CommandRequest request = run.request();
-      return request.seen() == null
+      return !run.isInSession()
+          && request.seen() == null
           && request.attempt() == null
           && request.condition() == null
           && (request.name() == null || request.name().author() == null);

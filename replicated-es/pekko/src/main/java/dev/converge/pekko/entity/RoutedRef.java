@@ -13,10 +13,12 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.entity.command.BulkRef;
 import dev.converge.pekko.entity.command.CommandGuard;
 import dev.converge.pekko.entity.command.Guardable;
 import dev.converge.pekko.entity.command.OrderedRef;
+import dev.converge.pekko.entity.command.SessionRef;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +34,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A reference that finds the entity's partition for each call, and so outlasts its reopening. */
 public final class RoutedRef<C, E, S>
-    implements Guardable<C, E, S>, BulkRef<C, E, S>, OrderedRef<C>, ActorLink.Source {
+    implements Guardable<C, E, S>,
+        BulkRef<C, E, S>,
+        OrderedRef<C>,
+        SessionRef<C, S>,
+        ActorLink.Source {
   private final EntityRoute route;
   private final EntityType<C, E, S> type;
   private final String id;
@@ -90,6 +96,12 @@ public final class RoutedRef<C, E, S>
   @Override
   public CompletionStage<EntityAnswer<S>> run(C command, RunOptions options) {
     return call(ref -> ref.run(command, options));
+  }
+
+  @Override
+  public CompletionStage<EntityAnswer<S>> runAfter(
+      SessionToken session, C command, RunOptions options) {
+    return call(ref -> SessionRef.run(ref, session, command, options));
   }
 
   @Override

@@ -5,9 +5,11 @@ import dev.converge.escrow.Distribution;
 import dev.converge.escrow.EscrowCommand.Distribute;
 import dev.converge.pekko.logging.Loggers;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -33,6 +35,9 @@ final class ShareKeeper {
   private static final int TICKS_PER_RETRY = 5;
   private static final int MAX_REMEMBERED = 100_000;
 
+  /** Under load, an escrow gets one look for all its changes in this time. */
+  private static final Duration GATHERING = Duration.ofMillis(100);
+
   private final Escrows escrows;
   private final String prefix;
   private final Map<String, Long> oversold = new ConcurrentHashMap<>();
@@ -40,11 +45,13 @@ final class ShareKeeper {
 
   // Guarded by this.
   private final Set<String> due = new LinkedHashSet<>();
+  private final Set<String> gathered = new LinkedHashSet<>();
   private final Set<String> running = new HashSet<>();
   private final Set<String> failed = new HashSet<>();
   private final UnlevelledEscrows unlevelled = new UnlevelledEscrows(MAX_REMEMBERED);
   private boolean needsScan = true;
   private boolean isScanning;
+  private boolean isGathering;
   private long ticks;
 
   /** The last key of the present scan; null if there is none. */
@@ -62,10 +69,33 @@ final class ShareKeeper {
 
   void committed(List<LogRow> rows) {
     for (LogRow row : rows) {
-      if (row.entry() instanceof LogEntry.Event event && event.key().startsWith(prefix)) {
-        changed(Keys.idOf(event.key()));
+      if (row.entry() instanceof LogEntry.Event event
+          && event.key().startsWith(prefix)
+          && gather(Keys.idOf(event.key()))) {
+        escrows.runtime.executor().execute(this::takeGathered);
       }
     }
+  }
+
+  /** Returns whether the change is the first after a quiet time. */
+  private synchronized boolean gather(String id) {
+    gathered.add(id);
+    boolean isFirst = !isGathering;
+    isGathering = true;
+    return isFirst;
+  }
+
+  private void takeGathered() {
+    synchronized (this) {
+      isGathering = !gathered.isEmpty();
+      if (!isGathering) {
+        return;
+      }
+      due.addAll(gathered);
+      gathered.clear();
+    }
+    Scheduler.on(escrows.runtime.executor()).later(GATHERING, this::takeGathered);
+    work();
   }
 
   void changed(String id) {

@@ -67,6 +67,20 @@ class DeferredEventsTest {
   }
 
   @Test
+  void a_command_in_a_session_waits_for_a_long_fold() {
+    start(BoardVariant.Kind.ENDS);
+    EntityMemory<?, ?> memory = here.foldAgain();
+    here.receive(there, new Random(1));
+    take(memory, 20);
+    EntityMsg.Work inSession =
+        new EntityMsg.Run(
+            COMMAND, CommandRequest.PLAIN, new CompletableFuture<>(), new WriteProgress(), true);
+
+    assertThat(postponed.admit(List.of(inSession, write), memory, true, VersionVector::empty))
+        .containsExactly(write);
+  }
+
+  @Test
   void no_write_lacks_a_deferred_event_that_is_below_the_floor() {
     start(BoardVariant.Kind.ENDS);
     EntityMemory<?, ?> memory = here.foldAgain();

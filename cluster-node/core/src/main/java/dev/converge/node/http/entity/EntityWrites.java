@@ -30,12 +30,12 @@ import dev.converge.node.json.Json;
 import dev.converge.pekko.DefaultLevels;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
-import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.WriteLevel;
 import dev.converge.pekko.WriteLevelNotReachedException;
 import dev.converge.pekko.entity.command.IssuedKey;
+import dev.converge.pekko.entity.command.SessionRef;
 import dev.converge.pekko.threads.Failures;
 import io.opentelemetry.context.Context;
 import java.util.ArrayList;
@@ -98,11 +98,17 @@ final class EntityWrites {
       if (session.isEmpty()) {
         return command.apply(named);
       }
-      // Catch up with the client's session first; the command then observes all local events.
       return seesOnlySession
           ? command.apply(named.withSeen(session.get()))
-          : ref.get(ReadLevel.session(session.get()), named.limit())
-              .thenCompose(Context.current().wrapFunction(seen -> command.apply(named)));
+          : SessionRef.afterRead(ref, session.get(), named, () -> command.apply(named));
+    }
+
+    /** Works like {@link #run} for a command without a condition. */
+    <C, S> CompletionStage<EntityAnswer<S>> runPlain(
+        EntityRef<C, ?, S> ref, C command, RunOptions named) {
+      return session.isEmpty() || seesOnlySession
+          ? run(ref, given -> ref.run(command, given), named)
+          : SessionRef.run(ref, session.get(), command, named);
     }
   }
 
@@ -131,11 +137,7 @@ final class EntityWrites {
     Preconditions conditions = Preconditions.of(call);
     if (conditions.isEmpty()) {
       return respond(
-          call,
-          type,
-          id,
-          options,
-          (ref, with) -> execution.run(ref, given -> ref.run(command, given), with));
+          call, type, id, options, (ref, with) -> execution.runPlain(ref, command, with));
     }
     WriteLevel level = options.level();
     requireCheckable(type, level, false);
@@ -391,7 +393,10 @@ final class EntityWrites {
               type,
               id,
               options,
-              (ref, with) -> execution.run(ref, running(ref, command, outcome), with));
+              (ref, with) ->
+                  outcome == null
+                      ? execution.runPlain(ref, command, with)
+                      : execution.run(ref, given -> ref.runIf(outcome, command, given), with));
     } catch (RuntimeException e) {
       written = CompletableFuture.failedFuture(e);
     }
@@ -422,11 +427,6 @@ final class EntityWrites {
               answer.token(),
               isLate);
         });
-  }
-
-  private static <C, S> Function<RunOptions, CompletionStage<EntityAnswer<S>>> running(
-      EntityRef<C, ?, S> ref, C command, @Nullable CommandOutcome<S> outcome) {
-    return given -> outcome == null ? ref.run(command, given) : ref.runIf(outcome, command, given);
   }
 
   /**
