@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 
 /**
- * A request. Each `#` stands for the number of a random entity or key.
+ * A request. Each `#` stands for the number of a random entity or key; two make one that no request repeats.
  *
  * @typedef {object} Request
  * @property {string} path
@@ -60,8 +60,8 @@ export const WORKLOADS = {
   batches: {
     connections: 32,
     ids: 100_000_000,
-    converge: { path: '/v1/batch', body: { commands: ten({ type: 'counter', id: 'bank/#', body: increment }) } },
-    etcd: { path: '/v3/kv/txn', body: { success: ten({ requestPut: pair('YmFu') }) } },
+    converge: { path: '/v1/batch', body: { commands: ten({ type: 'counter', id: 'bank/##', body: increment }) } },
+    etcd: { path: '/v3/kv/txn', body: { success: ten({ requestPut: pair('YmFu#') }) } },
   },
   escrows: {
     connections: 32,
@@ -81,7 +81,7 @@ export const WORKLOADS = {
     connections: 32,
     ids: 100_000_000,
     converge: {
-      path: '/v1/entities/lease/l#',
+      path: '/v1/entities/lease/l##',
       body: { command: 'acquire', owner: 'worker', durationMillis: 3_600_000 },
     },
     etcd: { path: '/v3/lease/grant', body: { TTL: 3_600 } },
