@@ -39,13 +39,13 @@ final class Exchanges {
 
   private static final BodyHandler<String> TEXT = BodyHandlers.ofString(StandardCharsets.UTF_8);
 
-  private final Supplier<HttpClient> forText;
+  private final HttpClient forText;
   private final Supplier<HttpClient> forHandlers;
   private final Executor threads;
 
   /** Creates exchanges that all use the application's client. */
   Exchanges(HttpClient http) {
-    this(() -> http, () -> http, POOLED_OR_VIRTUAL);
+    this(http, () -> http, POOLED_OR_VIRTUAL);
   }
 
   /**
@@ -55,13 +55,12 @@ final class Exchanges {
    */
   Exchanges(Supplier<HttpClient.Builder> builders) {
     this(
-        new Lazy(() -> builders.get().executor(Runnable::run).build()),
+        builders.get().executor(Runnable::run).build(),
         new Lazy(() -> builders.get().build()),
         POOLED_OR_VIRTUAL);
   }
 
-  private Exchanges(
-      Supplier<HttpClient> forText, Supplier<HttpClient> forHandlers, Executor threads) {
+  private Exchanges(HttpClient forText, Supplier<HttpClient> forHandlers, Executor threads) {
     this.forText = forText;
     this.forHandlers = forHandlers;
     this.threads = threads;
@@ -92,7 +91,7 @@ final class Exchanges {
 
   /** Works like {@link #send}, for a response that is read as a whole. */
   CompletableFuture<HttpResponse<String>> text(HttpRequest request) {
-    return send(forText.get(), request, TEXT);
+    return send(forText, request, TEXT);
   }
 
   /** Starts an exchange. Cancelling the result aborts it, and may interrupt the handler. */

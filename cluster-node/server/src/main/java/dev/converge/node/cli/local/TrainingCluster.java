@@ -158,9 +158,9 @@ public final class TrainingCluster implements AutoCloseable {
     fillCart(random);
   }
 
-  /** Creates an entity, and writes to it in a session and with keys, as the clients do. */
+  /** Writes in a session and with keys, as the clients do. */
   private void fillCart(Random random) {
-    String cart = "/v1/entities/cart/c" + random.nextLong() + "?timeout=10s";
+    String cart = "/v1/entities/cart/c" + random.nextInt(1_000) + "?timeout=10s";
     Map<String, String> headers = new HashMap<>();
     for (int item = 0; item < CART_ITEMS; item++) {
       headers.put("Idempotency-Key", "k" + random.nextLong());
@@ -170,7 +170,7 @@ public final class TrainingCluster implements AutoCloseable {
   }
 
   private void send(String path, String body) {
-    var unused = send(path, body, Map.of());
+    send(path, body, Map.of());
   }
 
   /**
