@@ -71,7 +71,7 @@ export class Side {
   static async etcd(launcher) {
     const members = await startEtcd();
     const urls = new Set([await leaderOf(members), ...members].map(({ url }) => url));
-    const pids = members.map(({ process }) => process.pid);
+    const pids = members.map(({ process }) => Number(process.pid));
     const side = new Side('etcd', [...urls], pids, launcher);
     await side.lines.next();
     return side;

@@ -34,7 +34,7 @@ class WarmUpTest {
     Path directory = folder.resolve("training");
     try (TrainingCluster cluster = TrainingCluster.start(ConvergeNode::start, directory)) {
       AtomicInteger rounds = new AtomicInteger();
-      assertThat(cluster.train(() -> rounds.incrementAndGet() <= 40)).isEqualTo(4 * 40);
+      assertThat(cluster.train(() -> rounds.incrementAndGet() <= 40)).isEqualTo(8 * 40);
       assertThat(get(cluster.url().resolve("/v1/data")).statusCode()).isEqualTo(401);
     }
     assertThat(directory).doesNotExist();
