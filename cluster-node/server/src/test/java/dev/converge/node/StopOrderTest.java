@@ -24,6 +24,9 @@ class StopOrderTest {
                       EntityType.of("bell", Bell::new)
                           .timer("ring", state -> Optional.empty(), "ring")));
 
+  /** Static, so that it is deleted only after the node has stopped. */
+  @TempDir static Path folder;
+
   private static final class Bell extends ReplicatedEntity<String, String, String> {
     @Override
     public String emptyState() {
@@ -42,7 +45,7 @@ class StopOrderTest {
   }
 
   @Test
-  void eachPartStopsBeforeThoseThatItUses(@TempDir Path folder) throws Exception {
+  void eachPartStopsBeforeThoseThatItUses() throws Exception {
     NODE.start(folder.resolve("data"));
     assertThat(NODE.node().parts.names())
         .containsExactly(
