@@ -32,6 +32,7 @@ const DEFAULTS = {
 };
 const ROWS = ['baskets', ...Object.keys(WORKLOADS)];
 const options = { ...DEFAULTS, ...Object.fromEntries(process.argv.slice(2).map((it) => it.split(/=(.*)/, 2))) };
+/** @type {string[]} */
 const names = options.sides.split(',');
 const rows = options.rows === 'all' ? ROWS : options.rows.split(',');
 
@@ -126,7 +127,8 @@ async function measureWarm() {
         losses.push(`${row} has ${withSpread(rate)} of its rate in ${names[i]}.`);
     }
   }
-  console.log(`\n${losses.join('\n') || 'No row has lost more than its spread explains.'}`);
+  const hasBaseline = names.slice(1).some((name) => name !== 'etcd');
+  if (hasBaseline) console.log(`\n${losses.join('\n') || 'No row has lost more than its spread explains.'}`);
 }
 
 await run(async () => {
