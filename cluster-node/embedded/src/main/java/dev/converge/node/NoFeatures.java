@@ -61,7 +61,7 @@ record NoFeatures(NodeSetup setup) implements NodeFeatures {
       refuse(
           lifetime != null && lifetime.removesEntities(),
           "the expiry or purge of entity type '" + type.name() + "'");
-      refuse(!type.timers().isEmpty(), "a timer of entity type '" + type.name() + "'");
+      refuse(!type.options().timers().isEmpty(), "a timer of entity type '" + type.name() + "'");
     }
     return List.of();
   }

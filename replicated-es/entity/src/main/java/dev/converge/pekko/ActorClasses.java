@@ -18,6 +18,6 @@ public interface ActorClasses {
 
   /** Returns the factory of a type; null if the type has no actors. */
   static @Nullable ActorClasses of(EntityType<?, ?, ?> type) {
-    return Revision.of(type.factory()).factory() instanceof ActorClasses actors ? actors : null;
+    return type.factory() instanceof ActorClasses actors ? actors : null;
   }
 }

@@ -55,7 +55,9 @@ public final class EntityTestKit {
       kit.checkStates(state -> StoredStates.current(states).encode(state));
     }
     kit.all().forEach(replica -> replica.revision(type.revision()));
-    type.timers().forEach(timer -> kit.timerPerItem(timer.name(), timer.due(), timer.command()));
+    type.options()
+        .timers()
+        .forEach(timer -> kit.timerPerItem(timer.name(), timer.due(), timer.command()));
     return kit;
   }
 

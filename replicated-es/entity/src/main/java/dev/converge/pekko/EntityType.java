@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.platform.Backports;
+import dev.converge.crdt.platform.InternalApi;
 import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.ModelSource;
@@ -13,6 +14,7 @@ import dev.converge.engine.replica.TimerItem;
 import dev.converge.pekko.TypeCodecs.CborEventCodec;
 import dev.converge.pekko.TypeCodecs.CborStateCodec;
 import dev.converge.pekko.TypeCodecs.EntityClasses;
+import dev.converge.pekko.TypeOptions.Writers;
 import dev.converge.pekko.types.CodecSettings;
 import dev.converge.pekko.types.ConfiguredEntity;
 import dev.converge.pekko.types.Keys;
@@ -36,39 +38,31 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The definition of a type of replicated entity: its name, its event and state codecs, and its
- * factory.
+ * factory. Immutable; each option returns a copy.
  *
- * @param name 1 to 64 characters of {@code [A-Za-z0-9._-]}; it is part of every key in the journal
- *     and must never change
- * @param events the event codec
- * @param states the state codec. If null, no entity snapshots (checkpoints) are stored, so loading
- *     an entity replays its whole journal, and states are not compared between replicas
- * @param upcasters the upcasters, keyed by the schema version that they convert from; if a version
- *     has none, the next version reads its payloads unchanged
- * @param finalHook the hook that is called for each event that becomes final, or null
- * @param escalates whether conflicts may be escalated for manual resolution; if so, entities are
- *     loaded to detect conflicts when events arrive from other replicas
- * @param factory creates the entity for an id
  * @param <C> the command type
  * @param <E> the event type
  * @param <S> the state type
  */
-public record EntityType<C, E, S>(
-    String name,
-    EventCodec<E> events,
-    @Nullable StateCodec<S> states,
-    SortedMap<Integer, Upcaster> upcasters,
-    @Nullable FinalHook<E> finalHook,
-    boolean escalates,
-    Function<String, ReplicatedEntity<C, E, S>> factory)
-    implements ModelSource<S, E> {
-  /**
-   * Validates the name and copies the upcasters.
-   *
-   * @throws IllegalArgumentException if the name is invalid, or an upcaster is registered for a
-   *     version below 1
-   */
-  public EntityType {
+public final class EntityType<C, E, S> implements ModelSource<S, E> {
+  private final String name;
+  private final EventCodec<E> events;
+  private final @Nullable StateCodec<S> states;
+  private final SortedMap<Integer, Upcaster> upcasters;
+  private final @Nullable FinalHook<E> finalHook;
+  private final boolean escalates;
+  private final Function<String, ReplicatedEntity<C, E, S>> factory;
+  private final TypeOptions<C, E, S> options;
+
+  private EntityType(
+      String name,
+      EventCodec<E> events,
+      @Nullable StateCodec<S> states,
+      SortedMap<Integer, Upcaster> upcasters,
+      @Nullable FinalHook<E> finalHook,
+      boolean escalates,
+      Function<String, ReplicatedEntity<C, E, S>> factory,
+      TypeOptions<C, E, S> options) {
     if (!name.matches("[A-Za-z0-9._-]{1,64}")) {
       throw new IllegalArgumentException(
           "an entity type name must be 1 to 64 characters of [A-Za-z0-9._-], but was '"
@@ -77,7 +71,7 @@ public record EntityType<C, E, S>(
     }
     Objects.requireNonNull(events, "events");
     Objects.requireNonNull(factory, "factory");
-    upcasters = Collections.unmodifiableSortedMap(new TreeMap<>(upcasters));
+
     if (!upcasters.isEmpty() && upcasters.firstKey() < 1) {
       throw new IllegalArgumentException(
           "schema versions start at 1, but an upcaster of "
@@ -85,18 +79,83 @@ public record EntityType<C, E, S>(
               + " is registered for version "
               + upcasters.firstKey());
     }
-    CodecSettings settings = Revision.of(factory).codecSettings();
-    events = TypeCodecs.configured(events, settings);
-    if (states != null) {
-      states =
-          RevisedStates.of(name, TypeCodecs.configured(states, settings), Revision.of(factory));
-    }
+    CodecSettings settings = TypeCodecs.settingsOf(options, factory);
+    this.name = name;
+    this.events = TypeCodecs.configured(events, settings);
+    this.states =
+        states == null
+            ? null
+            : RevisedStates.of(name, TypeCodecs.configured(states, settings), options);
+    this.upcasters = Collections.unmodifiableSortedMap(upcasters);
+    this.finalHook = finalHook;
+    this.escalates = escalates;
+    this.factory = factory;
+    this.options = options;
   }
 
-  /** Creates a type with an event codec and no optional features. */
+  /**
+   * Creates a type with an event codec and no optional features.
+   *
+   * @param name 1 to 64 characters of {@code [A-Za-z0-9._-]}; it is part of every key in the
+   *     journal and must never change
+   * @param factory creates the entity for an id
+   * @throws IllegalArgumentException if the name is invalid
+   */
   public EntityType(
       String name, EventCodec<E> events, Function<String, ReplicatedEntity<C, E, S>> factory) {
-    this(name, events, null, new TreeMap<>(), null, false, factory);
+    this(name, events, null, new TreeMap<>(), null, false, factory, new TypeOptions<>());
+  }
+
+  /** Returns the name, which is part of every key in the journal. */
+  public String name() {
+    return name;
+  }
+
+  /** Returns the event codec. */
+  public EventCodec<E> events() {
+    return events;
+  }
+
+  /**
+   * Returns the state codec, or null. Without one, no snapshots are stored, so loading an entity
+   * replays its whole journal, and states are not compared between replicas.
+   */
+  public @Nullable StateCodec<S> states() {
+    return states;
+  }
+
+  /**
+   * Returns the upcasters, by the schema version that they convert from. If a version has none, the
+   * next version reads its payloads unchanged.
+   */
+  public SortedMap<Integer, Upcaster> upcasters() {
+    return upcasters;
+  }
+
+  /** Returns the hook that is called for each event that becomes final, or null. */
+  public @Nullable FinalHook<E> finalHook() {
+    return finalHook;
+  }
+
+  /** Returns whether conflicts may be {@linkplain #withEscalation escalated}. */
+  public boolean escalates() {
+    return escalates;
+  }
+
+  /** Returns the function that creates the entity for an id. */
+  public Function<String, ReplicatedEntity<C, E, S>> factory() {
+    return factory;
+  }
+
+  @InternalApi
+  public TypeOptions<C, E, S> options() {
+    return options;
+  }
+
+  @InternalApi
+  public EntityType<C, E, S> with(TypeOptions<C, E, S> changed) {
+    return new EntityType<>(
+        name, events, states, upcasters, finalHook, escalates, factory, changed);
   }
 
   /** Returns a type whose events are encoded as CBOR with Jackson; see {@link EventCodec#cbor}. */
@@ -127,7 +186,7 @@ public record EntityType<C, E, S>(
    * changes the form of a class that is already stored must also read the earlier form.
    */
   public EntityType<C, E, S> withModules(Module... modules) {
-    return with(Revision.of(factory).withBehavior(behavior().withModules(Arrays.asList(modules))));
+    return with(options.withModules(Arrays.asList(modules)));
   }
 
   /** Works like {@link #withModules}, and gives {@code target} the annotations of {@code mixIn}. */
@@ -148,7 +207,7 @@ public record EntityType<C, E, S>(
               + name
               + "' need the default codec; use withUpcaster instead");
     }
-    return new EntityType<>(name, codec, states, upcasters, finalHook, escalates, factory);
+    return new EntityType<>(name, codec, states, upcasters, finalHook, escalates, factory, options);
   }
 
   /**
@@ -162,7 +221,7 @@ public record EntityType<C, E, S>(
 
   /** Returns a copy that stores snapshots, with states encoded by {@code codec}. */
   public EntityType<C, E, S> withStates(StateCodec<S> codec) {
-    return new EntityType<>(name, events, codec, upcasters, finalHook, escalates, factory);
+    return new EntityType<>(name, events, codec, upcasters, finalHook, escalates, factory, options);
   }
 
   /**
@@ -185,7 +244,7 @@ public record EntityType<C, E, S>(
   public EntityType<C, E, S> withUpcaster(int from, Upcaster upcaster) {
     TreeMap<Integer, Upcaster> more = new TreeMap<>(upcasters);
     more.put(from, upcaster);
-    return new EntityType<>(name, events, states, more, finalHook, escalates, factory);
+    return new EntityType<>(name, events, states, more, finalHook, escalates, factory, options);
   }
 
   /**
@@ -197,12 +256,13 @@ public record EntityType<C, E, S>(
    */
   public EntityType<C, E, S> withMigration(String className, JacksonMigration migration) {
     EventCodec<E> migrating = new MigratingCodec<>(events, className, migration);
-    return new EntityType<>(name, migrating, states, upcasters, finalHook, escalates, factory);
+    return new EntityType<>(
+        name, migrating, states, upcasters, finalHook, escalates, factory, options);
   }
 
   /** Returns a copy with a hook that runs when an event becomes final. */
   public EntityType<C, E, S> withFinalHook(FinalHook<E> hook) {
-    return new EntityType<>(name, events, states, upcasters, hook, escalates, factory);
+    return new EntityType<>(name, events, states, upcasters, hook, escalates, factory, options);
   }
 
   /**
@@ -210,7 +270,7 @@ public record EntityType<C, E, S>(
    * conflicts in the background.
    */
   public EntityType<C, E, S> withEscalation() {
-    return new EntityType<>(name, events, states, upcasters, finalHook, true, factory);
+    return new EntityType<>(name, events, states, upcasters, finalHook, true, factory, options);
   }
 
   /**
@@ -226,12 +286,12 @@ public record EntityType<C, E, S>(
       throw new IllegalArgumentException(
           "revisions start at 1, but entity type '" + name + "' declares revision " + revision);
     }
-    return with(Revision.of(factory).withNumber(revision));
+    return with(options.withRevision(revision));
   }
 
   /** Returns the revision of the entity's code: the declared one, or its state codec's version. */
   public int revision() {
-    return states != null ? states.version() : Math.max(1, Revision.of(factory).number());
+    return states != null ? states.version() : Math.max(1, options.revision());
   }
 
   /**
@@ -251,7 +311,7 @@ public record EntityType<C, E, S>(
               + "' is registered for revision "
               + from);
     }
-    return with(Revision.of(factory).withMigration(from, Objects.requireNonNull(migration)));
+    return with(options.withMigration(from, Objects.requireNonNull(migration)));
   }
 
   /**
@@ -261,7 +321,7 @@ public record EntityType<C, E, S>(
    * #migrateState}.
    */
   public EntityType<C, E, S> withDeleteEventsOnSnapshot() {
-    return with(Revision.of(factory).deletingEvents());
+    return with(options.deletingEvents());
   }
 
   /**
@@ -269,9 +329,7 @@ public record EntityType<C, E, S>(
    * without {@link #withDeleteEventsOnSnapshot}, {@link #compactWhenIdle} or a lifetime.
    */
   public boolean keepsHistory() {
-    return !Revision.of(factory).deletesEvents()
-        && lifetime() == null
-        && !BuiltInTypes.contains(this);
+    return !options.deletesEvents() && options.lifetime() == null && !options.isBuiltIn();
   }
 
   /**
@@ -282,7 +340,7 @@ public record EntityType<C, E, S>(
    * <p>A node refuses such a type if it lacks {@link #withStates()}.
    */
   public EntityType<C, E, S> compactWhenIdle() {
-    return with(Revision.of(factory).withLifetime(same -> same));
+    return with(options.withLifetime(same -> same));
   }
 
   /**
@@ -301,7 +359,7 @@ public record EntityType<C, E, S>(
    */
   public EntityType<C, E, S> expireAfter(Duration idle, Predicate<S> isAlive, C command) {
     EntityLifetime.Stage<C, S> expiry = EntityLifetime.Stage.after(idle, isAlive, command);
-    return with(Revision.of(factory).withLifetime(it -> new EntityLifetime<>(expiry, it.purge())));
+    return with(options.withLifetime(it -> new EntityLifetime<>(expiry, it.purge())));
   }
 
   /**
@@ -314,16 +372,7 @@ public record EntityType<C, E, S>(
    */
   public EntityType<C, E, S> purgeAfter(Duration idle, Predicate<S> isDeleted, C command) {
     EntityLifetime.Stage<C, S> purge = EntityLifetime.Stage.after(idle, isDeleted, command);
-    return with(Revision.of(factory).withLifetime(it -> new EntityLifetime<>(it.expiry(), purge)));
-  }
-
-  /**
-   * Returns the lifetime that the type declares, or null.
-   *
-   * <p>For Converge's own modules; not part of the API.
-   */
-  public @Nullable EntityLifetime<C, S> lifetime() {
-    return Revision.of(factory).lifetime();
+    return with(options.withLifetime(it -> new EntityLifetime<>(it.expiry(), purge)));
   }
 
   /**
@@ -361,7 +410,7 @@ public record EntityType<C, E, S>(
   public EntityType<C, E, S> timerPerItem(
       String name, Function<S, Map<String, Instant>> due, BiFunction<String, Instant, C> command) {
     EntityTimer<C, S> timer = new EntityTimer<>(name, due, command);
-    if (timers().stream().anyMatch(other -> other.name().equals(name))) {
+    if (options.timers().stream().anyMatch(other -> other.name().equals(name))) {
       throw new IllegalArgumentException(
           "entity type '" + this.name + "' has two timers named '" + name + "'; rename one");
     }
@@ -376,16 +425,7 @@ public record EntityType<C, E, S>(
               + " rememberRequestsMillis() to at least "
               + EntityTimer.MIN_WINDOW_MILLIS);
     }
-    return with(Revision.of(factory).withTimer(timer));
-  }
-
-  /**
-   * Returns the type's {@linkplain #timer timers}, in the order of their declaration.
-   *
-   * <p>For Converge's own modules; not part of the API.
-   */
-  public List<EntityTimer<C, S>> timers() {
-    return Revision.of(factory).timers();
+    return with(options.withTimer(timer));
   }
 
   /**
@@ -427,17 +467,24 @@ public record EntityType<C, E, S>(
               + reaction
               + "'; declare it before its targets");
     }
-    return with(
-        Revision.of(factory).withBehavior(behavior().withTargets(index, Arrays.asList(types))));
+    return with(options.withTargets(index, Arrays.asList(types)));
   }
 
   private EntityType<C, E, S> withReaction(NamedReaction<E, S> reaction) {
-    return with(Revision.of(factory).withBehavior(behavior().withReaction(name, reaction)));
+    if (reactions().contains(reaction.name())) {
+      throw new IllegalArgumentException(
+          "entity type '"
+              + name
+              + "' has two reactions named '"
+              + reaction.name()
+              + "'; rename one of them");
+    }
+    return with(options.withReaction(reaction));
   }
 
   /** Returns the names of the type's reactions, in the order of their declaration. */
   public List<String> reactions() {
-    return Backports.listOf(behavior().reactions().stream().map(NamedReaction::name));
+    return Backports.listOf(options.reactions().stream().map(NamedReaction::name));
   }
 
   /**
@@ -447,17 +494,22 @@ public record EntityType<C, E, S>(
    */
   public EntityType<C, E, S> internal(Class<? extends C> command) {
     Objects.requireNonNull(command, "command");
-    return with(Revision.of(factory).withBehavior(behavior().withInternal(command)));
+    return with(options.withInternal(command));
   }
 
   /** Returns whether the commands of a class are {@linkplain #internal internal}. */
   public boolean isInternal(Class<?> command) {
-    return factory instanceof Revision<?, ?, ?> revision && revision.behavior().isInternal(command);
+    for (Class<?> one : options.internalCommands()) {
+      if (one.isAssignableFrom(command)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns whether any commands are {@linkplain #internal internal}. */
   public boolean hasInternalCommands() {
-    return !behavior().internal().isEmpty();
+    return !options.internalCommands().isEmpty();
   }
 
   /**
@@ -467,7 +519,7 @@ public record EntityType<C, E, S>(
    */
   public EntityType<C, E, S> withCommands(EventCodec<C> codec) {
     Objects.requireNonNull(codec, "codec");
-    return with(Revision.of(factory).withBehavior(behavior().withCommands(codec)));
+    return with(options.withCommands(codec));
   }
 
   /**
@@ -480,7 +532,7 @@ public record EntityType<C, E, S>(
    * <p>A node then also accepts the type if only some of its events can be stored.
    */
   public EntityType<C, E, S> warnOnLossyEvents() {
-    return with(Revision.of(factory).withBehavior(behavior().acceptingLosses()));
+    return with(options.acceptingLosses());
   }
 
   /**
@@ -512,13 +564,12 @@ public record EntityType<C, E, S>(
           ("entity type '" + name + "' cannot be linearizable, because it overrides " + override)
               + ", which is for concurrent events; remove that method or the option");
     }
-    return with(Revision.Writers.LINEARIZABLE);
+    return withWriters(Writers.LINEARIZABLE);
   }
 
   /** Returns whether the type is {@linkplain #linearizable linearizable}. */
   public boolean isLinearizable() {
-    return factory instanceof Revision<?, ?, ?> revision
-        && revision.behavior().writers() == Revision.Writers.LINEARIZABLE;
+    return options.writers() == Writers.LINEARIZABLE;
   }
 
   /**
@@ -530,27 +581,17 @@ public record EntityType<C, E, S>(
    * @throws IllegalArgumentException if the type is {@linkplain #linearizable linearizable}
    */
   public EntityType<C, E, S> concurrentWriters() {
-    return with(Revision.Writers.CONCURRENT);
+    return withWriters(Writers.CONCURRENT);
   }
 
-  private Revision.Behavior<E, S> behavior() {
-    return Revision.of(factory).behavior();
-  }
-
-  EntityType<C, E, S> with(Revision.Writers writers) {
-    Revision.Writers declared = behavior().writers();
-    if (declared != Revision.Writers.UNDECLARED
-        && declared != Revision.Writers.MISSING
-        && declared != writers) {
+  private EntityType<C, E, S> withWriters(Writers writers) {
+    Writers declared = options.writers();
+    if (declared != Writers.UNDECLARED && declared != Writers.MISSING && declared != writers) {
       throw new IllegalArgumentException(
           ("entity type '" + name + "' declares both linearizable() and concurrentWriters(),")
               + " which exclude each other; remove one of them");
     }
-    return with(Revision.of(factory).withBehavior(behavior().with(writers)));
-  }
-
-  private EntityType<C, E, S> with(Revision<C, E, S> revision) {
-    return new EntityType<>(name, events, states, upcasters, finalHook, escalates, revision);
+    return with(options.withWriters(writers));
   }
 
   @Override
@@ -561,5 +602,10 @@ public record EntityType<C, E, S>(
   /** Returns the persistence id of the entity {@code id}, which is also its key in the index. */
   public String key(String id) {
     return Keys.key(name, id);
+  }
+
+  @Override
+  public String toString() {
+    return "EntityType[" + name + "]";
   }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -58,9 +59,10 @@ public record NamedReaction<E, S>(
     return new NamedReaction<E, S>(name, awaitsFinality, events, widened, Collections.emptySet());
   }
 
-  /** Returns the reactions of a type, in the order of their declaration. */
-  public static <C, E, S> List<NamedReaction<E, S>> allOf(EntityType<C, E, S> type) {
-    return Revision.of(type.factory()).behavior().reactions();
+  NamedReaction<E, S> withTargets(List<String> types) {
+    Set<String> more = new TreeSet<>(targets);
+    more.addAll(types);
+    return new NamedReaction<>(name, awaitsFinality, events, reaction, more);
   }
 
   /** Returns whether an event has an effect of this reaction's class. */

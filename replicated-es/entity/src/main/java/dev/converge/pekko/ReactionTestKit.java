@@ -140,7 +140,7 @@ public final class ReactionTestKit {
     Dot dot = outcome.dot();
     List<TestReplica<S, E, C>> replicas = entity.kit().all();
     long holders = replicas.stream().filter(one -> one.vector().contains(dot)).count();
-    for (NamedReaction<E, S> reaction : NamedReaction.allOf(entity.type())) {
+    for (NamedReaction<E, S> reaction : entity.type().options().reactions()) {
       String name =
           "reaction '" + reaction.name() + "' to event " + dot + " of " + type + "/" + entity.id();
       boolean isDue = reaction.awaitsFinality() ? outcome.isFinal() : holders > replicas.size() / 2;

@@ -137,7 +137,7 @@ public abstract class ReplicatedEntity<C, E, S> {
    */
   public final EntityModel<S, E> model() {
     return GuardedModel.of(
-        getClass(),
+        this,
         new EntityModel<S, E>() {
           @Override
           public S emptyState() {

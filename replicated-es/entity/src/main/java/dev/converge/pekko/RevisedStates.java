@@ -19,26 +19,26 @@ record RevisedStates<S>(
     implements StateCodec<S> {
 
   /** Returns {@code codec} under the revision and migrations that a type declares. */
-  static <S> StateCodec<S> of(String type, StateCodec<S> codec, Revision<?, ?, S> revision) {
+  static <S> StateCodec<S> of(String type, StateCodec<S> codec, TypeOptions<?, ?, S> options) {
     StateCodec<S> plain = plain(codec);
-    if (!revision.migrations().isEmpty() && !(plain instanceof CborStateCodec)) {
+    if (!options.migrations().isEmpty() && !(plain instanceof CborStateCodec)) {
       throw new IllegalArgumentException(
           "entity type '"
               + type
               + "' has a custom StateCodec, so migrateState cannot read its states; convert them"
               + " in StateCodec.decode(bytes, version)");
     }
-    if (revision.number() == 0) {
+    if (options.revision() == 0) {
       return codec;
     }
-    if (revision.number() < plain.version()) {
+    if (options.revision() < plain.version()) {
       throw new IllegalArgumentException(
           "the revision of entity type '"
               + type
               + "' must be at least the version of its StateCodec, "
               + plain.version());
     }
-    return new RevisedStates<>(plain, revision.number(), revision.migrations());
+    return new RevisedStates<>(plain, options.revision(), options.migrations());
   }
 
   /** Returns the codec that a type was given. */

@@ -15,15 +15,17 @@ public interface SingleWriter {
       EntityType<C, E, S> type, ReplicatedEntity<?, ?, ?> entity) {
     boolean assumesOneWriter =
         (entity instanceof Wrapper wrapper ? wrapper.wrapped() : entity) instanceof SingleWriter
-            && Revision.of(type.factory()).behavior().writers() == Revision.Writers.UNDECLARED
+            && type.options().writers() == TypeOptions.Writers.UNDECLARED
             && (Object) entity.conflicts() == Resolvers.none()
             && !entity.commutes();
-    return assumesOneWriter ? type.with(Revision.Writers.MISSING) : type;
+    return assumesOneWriter
+        ? type.with(type.options().withWriters(TypeOptions.Writers.MISSING))
+        : type;
   }
 
   /** Refuses a {@linkplain #marked marked} type that has not chosen how its writers behave. */
   static void requireChoice(EntityType<?, ?, ?> type) {
-    if (Revision.of(type.factory()).behavior().writers() == Revision.Writers.MISSING) {
+    if (type.options().writers() == TypeOptions.Writers.MISSING) {
       throw new IllegalArgumentException(
           ("the class of entity type '" + type.name() + "' extends EventSourcedBehavior, which")
               + " assumes one writer, but two nodes can accept commands that exclude each other,"

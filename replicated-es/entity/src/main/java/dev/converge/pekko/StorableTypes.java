@@ -6,7 +6,6 @@ import dev.converge.pekko.TypeCodecs.CborStateCodec;
 import dev.converge.pekko.types.ActorSerializers;
 import dev.converge.pekko.types.CodecSettings;
 import dev.converge.pekko.types.TypeGraph;
-import dev.converge.pekko.value.GuardedModel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -31,7 +30,8 @@ public final class StorableTypes {
     SingleWriter.requireChoice(type);
     List<String> warnings = new ArrayList<>();
     Object events = type.events() instanceof MigratingCodec<?> it ? it.plain : type.events();
-    if (events instanceof CborEventCodec<?> cbor && (cbor.isInferred || !isBuiltIn(cbor.type()))) {
+    // Built-in types are known to work, and asking would slow down each start.
+    if (events instanceof CborEventCodec<?> cbor && !type.options().isBuiltIn()) {
       String what = "The events of '" + type.name() + "'";
       TypeGraph graph = cbor.graph();
       String binding = binding(graph, cbor.settings());
@@ -39,7 +39,7 @@ public final class StorableTypes {
         if (graph.isUnreadable(cbor.isInferred)) {
           throw new IllegalArgumentException(what + " cannot be read" + graph.advice());
         }
-        if (cbor.isInferred && !Revision.of(type.factory()).behavior().acceptsLosses()) {
+        if (cbor.isInferred && !type.options().acceptsLosses()) {
           throw new IllegalArgumentException(
               (what + " cannot be read" + graph.advice())
                   + ". To store only the events that can be read, call warnOnLossyEvents() on the type");
@@ -120,10 +120,5 @@ public final class StorableTypes {
             .filter(Objects::nonNull)
             .findFirst()
             .orElse(null);
-  }
-
-  /** These are known to work, and asking would slow down each start. */
-  private static boolean isBuiltIn(JavaType type) {
-    return GuardedModel.isBuiltIn(type.getRawClass());
   }
 }

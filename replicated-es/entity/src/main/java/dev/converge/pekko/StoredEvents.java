@@ -20,7 +20,7 @@ public final class StoredEvents {
   public static <E> E verified(
       EntityType<?, E, ?> type, E event, E decoded, Consumer<String> warnings) {
     String loss = loss(type, event, decoded);
-    if (loss != null && Revision.of(type.factory()).behavior().acceptsLosses()) {
+    if (loss != null && type.options().acceptsLosses()) {
       warnings.accept(loss + ". It is stored because of warnOnLossyEvents()");
     } else if (loss != null) {
       throw new WireException(

@@ -5,10 +5,10 @@ import dev.converge.pekko.TypeCodecs.CborEventCodec;
 import dev.converge.pekko.TypeCodecs.CborStateCodec;
 import dev.converge.pekko.TypeCodecs.EntityClasses;
 import dev.converge.pekko.codec.CborStates;
+import dev.converge.pekko.types.BuiltInCode;
 import dev.converge.pekko.types.TypeGraph;
 import dev.converge.pekko.types.WireException;
 import dev.converge.pekko.value.Copies;
-import dev.converge.pekko.value.GuardedModel;
 import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.List;
@@ -208,7 +208,7 @@ public final class StoredStates {
       @Override
       public S decode(byte[] bytes, int version) {
         try {
-          return GuardedModel.isBuiltIn(RevisedStates.plain(codec).getClass())
+          return RevisedStates.plain(codec) instanceof BuiltInCode
               ? reader.apply(bytes, version)
               : Copies.decoded(() -> reader.apply(bytes, version));
         } catch (WireException e) {

@@ -42,7 +42,17 @@ public final class TypeCodecs<C, S> {
 
   /** Returns a type's modules and serializers. */
   public static CodecSettings settingsOf(EntityType<?, ?, ?> type) {
-    return Revision.of(type.factory()).codecSettings();
+    return settingsOf(type.options(), type.factory());
+  }
+
+  static CodecSettings settingsOf(TypeOptions<?, ?, ?> options, Function<String, ?> factory) {
+    return new CodecSettings(
+        options.modules(), factory instanceof ActorClasses actors ? actors.serializers() : null);
+  }
+
+  /** Returns whether a codec is that of {@link EventCodec#cbor}, with or without migrations. */
+  public static boolean isDefault(EventCodec<?> codec) {
+    return codec instanceof CborEventCodec || codec instanceof MigratingCodec;
   }
 
   /** Returns a codec with a type's settings, if it is the default one. */
@@ -76,9 +86,8 @@ public final class TypeCodecs<C, S> {
    *
    * @throws IllegalArgumentException if one cannot be derived; the message explains what to change
    */
-  @SuppressWarnings("unchecked") // withCommands took it for this command type
   public TypeCodecs(EntityType<C, ?, S> type) {
-    EventCodec<C> declared = (EventCodec<C>) Revision.of(type.factory()).behavior().commands();
+    EventCodec<C> declared = type.options().commands();
     StateCodec<S> stored = type.states();
     settings = settingsOf(type);
     commands = declared != null ? declared : derivedCommands(type);

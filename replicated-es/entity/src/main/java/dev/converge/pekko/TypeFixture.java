@@ -164,7 +164,7 @@ public final class TypeFixture {
 
   private static <E> byte[] stored(KitChecks checks, EntityType<?, E, ?> type, E event) {
     byte[] bytes = type.events().encode(event);
-    if (!Revision.of(type.factory()).behavior().acceptsLosses()) {
+    if (!type.options().acceptsLosses()) {
       requireEqual(event, type.events().decode(bytes));
     }
     var unused = checks.readBack(type, event);

@@ -7,11 +7,13 @@ import dev.converge.node.json.Numbers;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.types.BuiltInCode;
 import java.util.List;
 
 /** The telemetry of one device. The readings stay in the events; the state only summarizes them. */
 final class TelemetryEntity
-    extends ReplicatedEntity<TelemetryCommand, TelemetryEvent, TelemetryState> {
+    extends ReplicatedEntity<TelemetryCommand, TelemetryEvent, TelemetryState>
+    implements BuiltInCode {
   private static final int MAX_GAPS = 10_000;
 
   /** Leaves room for the ids of a device that has lost its disk. */

@@ -2,28 +2,14 @@ package dev.converge.telemetry;
 
 import dev.converge.node.json.Json;
 import dev.converge.pekko.StateCodec;
+import dev.converge.pekko.types.BuiltInCode;
 import dev.converge.pekko.types.WireException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** The state of a telemetry entity: an immutable {@link TelemetrySummary}. */
 public final class TelemetryState {
-  static final StateCodec<TelemetryState> CODEC =
-      new StateCodec<>() {
-        @Override
-        public byte[] encode(TelemetryState state) {
-          return Json.show(state.frozen.json());
-        }
-
-        @Override
-        public TelemetryState decode(byte[] bytes) {
-          try {
-            return of(TelemetrySummary.of(Json.readByValue(bytes)));
-          } catch (RuntimeException e) {
-            throw new WireException("cannot decode a telemetry state: " + e.getMessage(), e);
-          }
-        }
-      };
+  static final StateCodec<TelemetryState> CODEC = new Codec();
 
   private final TelemetrySummary frozen;
 
@@ -49,5 +35,21 @@ public final class TelemetryState {
   @Override
   public int hashCode() {
     return Long.hashCode(frozen.count());
+  }
+
+  private static final class Codec implements StateCodec<TelemetryState>, BuiltInCode {
+    @Override
+    public byte[] encode(TelemetryState state) {
+      return Json.show(state.frozen.json());
+    }
+
+    @Override
+    public TelemetryState decode(byte[] bytes) {
+      try {
+        return of(TelemetrySummary.of(Json.readByValue(bytes)));
+      } catch (RuntimeException e) {
+        throw new WireException("cannot decode a telemetry state: " + e.getMessage(), e);
+      }
+    }
   }
 }

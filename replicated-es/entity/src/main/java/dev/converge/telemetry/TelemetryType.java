@@ -5,6 +5,7 @@ import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
+import dev.converge.pekko.BuiltInTypes;
 import dev.converge.pekko.EntityType;
 import java.util.Arrays;
 import java.util.Base64;
@@ -29,10 +30,11 @@ public class TelemetryType implements HostedType<TelemetryCommand, TelemetryEven
 
   /** The type, for use in Java. */
   public static final EntityType<TelemetryCommand, TelemetryEvent, TelemetryState> TYPE =
-      new EntityType<TelemetryCommand, TelemetryEvent, TelemetryState>(
-              NAME, new TelemetryEventCodec(), TelemetryEntity::new)
-          .withStates(TelemetryState.CODEC)
-          .withCommands(new TelemetryCommandCodec());
+      BuiltInTypes.of(
+          new EntityType<TelemetryCommand, TelemetryEvent, TelemetryState>(
+                  NAME, new TelemetryEventCodec(), TelemetryEntity::new)
+              .withStates(TelemetryState.CODEC)
+              .withCommands(new TelemetryCommandCodec()));
 
   private final ReadingSchemas schemas;
 

@@ -180,8 +180,14 @@ class TimerTestKitTest {
 
   @Test
   void timersSurviveTheOtherOptionsOfAType() {
-    assertThat(type.withStates().revision(2).withDeleteEventsOnSnapshot().withEscalation().timers())
-        .isEqualTo(type.timers())
+    assertThat(
+            type.withStates()
+                .revision(2)
+                .withDeleteEventsOnSnapshot()
+                .withEscalation()
+                .options()
+                .timers())
+        .isEqualTo(type.options().timers())
         .hasSize(1);
   }
 

@@ -109,7 +109,7 @@ record Firing<C, E, S>(EntityType<C, E, S> type, EntityTimer<C, S> timer, IndexD
 
   static <C, E, S> List<Firing<?, ?, ?>> of(EntityType<C, E, S> type) {
     List<Firing<?, ?, ?>> all = new ArrayList<>();
-    for (EntityTimer<C, S> timer : type.timers()) {
+    for (EntityTimer<C, S> timer : type.options().timers()) {
       // Not "timer/NAME": that index of release 3 lacks the entries of timers that are due again.
       String name = "timers/" + timer.name();
       IndexDefinition index = IndexDefinition.byTime(type, name, state -> key(timer, state));

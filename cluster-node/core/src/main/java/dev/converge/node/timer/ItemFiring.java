@@ -79,7 +79,7 @@ record ItemFiring<C, E, S>(
 
   private TimerRepeats<S, E, Instant> repeats() {
     List<TimerRepeats.Timer<S, E, Instant>> all = new ArrayList<>();
-    for (EntityTimer<C, S> one : type.timers()) {
+    for (EntityTimer<C, S> one : type.options().timers()) {
       all.add(
           new TimerRepeats.Timer<>(
               one.name(), one.due(), (state, item) -> events(state, one.commandOf(item))));

@@ -36,7 +36,7 @@ public final class Lifetimes {
     Map<String, EntityLifetime<?, ?>> lifetimes = new TreeMap<>();
     for (EntityType<?, ?, ?> type : all) {
       LifetimeSettings settings = configured.remove(type.name());
-      EntityLifetime<?, ?> lifetime = type.lifetime();
+      EntityLifetime<?, ?> lifetime = type.options().lifetime();
       if (settings != null && settings.removesEntities()) {
         lifetime = builtIn(type, hosted, settings);
       } else if (settings != null && lifetime == null) {

@@ -38,9 +38,7 @@ final class JacksonEvents<E> {
     JavaType events = EntityClasses.of(type).events();
     root = events.getRawClass();
     // The default codec knows the type's migrations. A custom one does not read CBOR.
-    boolean isDefault =
-        type.events().getClass().getPackageName().equals(EventCodec.class.getPackageName());
-    codec = isDefault ? type.events() : EventCodec.cbor((Class<E>) root);
+    codec = TypeCodecs.isDefault(type.events()) ? type.events() : EventCodec.cbor((Class<E>) root);
     namesItsSubtypes = classOf(Cbor.MAPPER, events).hasAnnotation(JsonTypeInfo.class);
     ObjectMapper mapper =
         TypeGraph.of(Cbor.MAPPER, events, TypeGraph.Use.DATA, TypeCodecs.settingsOf(type)).mapper();

@@ -9,6 +9,7 @@ import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
+import dev.converge.pekko.BuiltInTypes;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EventCodec;
 import java.math.BigInteger;
@@ -24,9 +25,10 @@ import org.jspecify.annotations.Nullable;
 /** {@code cart}: see {@link Cart}. */
 public final class CartType implements HostedType<CartEvent, CartEvent, Cart.State> {
   private static final EntityType<CartEvent, CartEvent, Cart.State> TYPE =
-      new EntityType<CartEvent, CartEvent, Cart.State>("cart", new Events(), id -> new Cart())
-          .withStates(new States())
-          .withEscalation();
+      BuiltInTypes.of(
+          new EntityType<CartEvent, CartEvent, Cart.State>("cart", new Events(), id -> new Cart())
+              .withStates(new States())
+              .withEscalation());
 
   private static final Function<Map<Dot, Cart.Contribution>, JsonNode> SHOWN = CartType::quantity;
   private static final Function<Map<Dot, Cart.Contribution>, JsonNode> STORED = States::form;

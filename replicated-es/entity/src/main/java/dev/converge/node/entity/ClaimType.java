@@ -10,6 +10,7 @@ import dev.converge.engine.fold.EventContext;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
+import dev.converge.pekko.BuiltInTypes;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.CommandUser;
@@ -18,6 +19,7 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.types.BatchRestrictions;
+import dev.converge.pekko.types.BuiltInCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,8 +35,9 @@ public final class ClaimType
     implements HostedType<ClaimType.Request, ClaimType.Request, ClaimType.State> {
   /** The type, for {@code Entities.get}. */
   public static final EntityType<Request, Request, State> TYPE =
-      EntityType.<Request, Request, State>of("claim", Request.class, id -> new Claim())
-          .withStates(new States());
+      BuiltInTypes.of(
+          EntityType.<Request, Request, State>of("claim", Request.class, id -> new Claim())
+              .withStates(new States()));
 
   /** Starts an owner of the form {@code group:GROUP#DOCUMENT}, for which all members may act. */
   private static final String GROUP = "group:";
@@ -77,7 +80,7 @@ public final class ClaimType
   }
 
   private static final class Claim extends ReplicatedEntity<Request, Request, State>
-      implements BatchRestrictions<Request> {
+      implements BatchRestrictions<Request>, BuiltInCode {
     /** A batch is stored before the order of events decides who has won a claim. */
     @Override
     public void requireFitForBatch(Request request) {

@@ -8,9 +8,11 @@ import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
+import dev.converge.pekko.BuiltInTypes;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.types.BuiltInCode;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +23,9 @@ import java.util.Map;
 public final class CounterType
     implements HostedType<CounterType.Add, CounterType.Added, BigInteger> {
   private static final EntityType<Add, Added, BigInteger> TYPE =
-      EntityType.<Add, Added, BigInteger>of("counter", Added.class, id -> new Counter())
-          .withStates(new States());
+      BuiltInTypes.of(
+          EntityType.<Add, Added, BigInteger>of("counter", Added.class, id -> new Counter())
+              .withStates(new States()));
 
   /** {@code {"value":"-12"}}; a text, as a number may have any length. */
   static final class States extends JsonStates<BigInteger> {
@@ -55,7 +58,8 @@ public final class CounterType
    */
   public record Added(@JsonProperty("by") BigInteger by) {}
 
-  private static final class Counter extends ReplicatedEntity<Add, Added, BigInteger> {
+  private static final class Counter extends ReplicatedEntity<Add, Added, BigInteger>
+      implements BuiltInCode {
     @Override
     public BigInteger emptyState() {
       return BigInteger.ZERO;

@@ -12,6 +12,7 @@ import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
+import dev.converge.pekko.BuiltInTypes;
 import dev.converge.pekko.DefaultLevels;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EventCodec;
@@ -54,7 +55,8 @@ public final class DocumentType
       DocumentExpiry expiry) {
     this.expiry = expiry;
     EntityType<Document.Command, DocumentEvent, Document.State> plain =
-        new EntityType<>(name, new Events(), id -> new Document(policy, first.get(), expiry));
+        BuiltInTypes.of(
+            new EntityType<>(name, new Events(), id -> new Document(policy, first.get(), expiry)));
     EntityType<Document.Command, DocumentEvent, Document.State> stored =
         (policy.isLinearizable() ? plain.linearizable() : plain).withStates(new States(name));
     this.sealed = policy.sealed();

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.StateCodec;
+import dev.converge.pekko.types.BuiltInCode;
 import dev.converge.pekko.types.WireException;
 import java.io.IOException;
 import java.util.Collection;
@@ -25,7 +26,7 @@ import java.util.TreeSet;
  *
  * @param <S> the states
  */
-abstract class JsonStates<S> implements StateCodec<S> {
+abstract class JsonStates<S> implements StateCodec<S>, BuiltInCode {
   /**
    * A mapper without the limits on client input, since anything once accepted must stay readable.
    */

@@ -8,11 +8,13 @@ import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
+import dev.converge.pekko.BuiltInTypes;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.types.AuthorOnNode;
+import dev.converge.pekko.types.BuiltInCode;
 import dev.converge.pekko.types.ReplaceableStates;
 import java.math.BigInteger;
 import java.util.List;
@@ -35,9 +37,10 @@ public final class LeaseType
 
   /** The type, for {@code Entities.get}. */
   public static final EntityType<Command, State, State> TYPE =
-      EntityType.<Command, State, State>of("lease", State.class, id -> new Lease())
-          .withStates(new States())
-          .linearizable();
+      BuiltInTypes.of(
+          EntityType.<Command, State, State>of("lease", State.class, id -> new Lease())
+              .withStates(new States())
+              .linearizable());
 
   /** The code of the refusal to acquire a lease that has not expired. */
   public static final String HELD = "held";
@@ -97,7 +100,8 @@ public final class LeaseType
     }
   }
 
-  private static final class Lease extends ReplicatedEntity<Command, State, State> {
+  private static final class Lease extends ReplicatedEntity<Command, State, State>
+      implements BuiltInCode {
     @Override
     public State emptyState() {
       return free(0);

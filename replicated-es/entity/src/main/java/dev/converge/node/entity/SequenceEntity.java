@@ -15,6 +15,7 @@ import dev.converge.node.json.Json;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.types.BuiltInCode;
 import dev.converge.pekko.types.DeltaEntity;
 import dev.converge.pekko.types.NamedRequest;
 import java.nio.ByteBuffer;
@@ -24,7 +25,8 @@ import java.util.stream.Collectors;
 
 /** A text or a list as an entity: events are deltas of the CRDT, and the state is their merge. */
 final class SequenceEntity<S extends Crdt<S>, C>
-    extends ReplicatedEntity<SequenceCommand, SequenceDelta, S> implements DeltaEntity {
+    extends ReplicatedEntity<SequenceCommand, SequenceDelta, S>
+    implements DeltaEntity, BuiltInCode {
   private static final String REMEDY = "; give each writer its own 'author'";
 
   private final SequenceKind<S, C> kind;

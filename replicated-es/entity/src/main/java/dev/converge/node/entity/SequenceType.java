@@ -8,6 +8,7 @@ import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
+import dev.converge.pekko.BuiltInTypes;
 import dev.converge.pekko.EntityType;
 import java.util.List;
 import java.util.Map;
@@ -29,9 +30,10 @@ public abstract class SequenceType<S extends Crdt<S>, C>
     this.kind = kind;
     this.entity = new SequenceEntity<>(kind);
     this.type =
-        EntityType.<SequenceCommand, SequenceDelta, S>of(
-                name, SequenceDelta.class, id -> new SequenceEntity<>(kind))
-            .withStates(new States<>(name, kind));
+        BuiltInTypes.of(
+            EntityType.<SequenceCommand, SequenceDelta, S>of(
+                    name, SequenceDelta.class, id -> new SequenceEntity<>(kind))
+                .withStates(new States<>(name, kind)));
   }
 
   /** {@code {"runs":{...},"deletions":{...}}}, as in an event. */

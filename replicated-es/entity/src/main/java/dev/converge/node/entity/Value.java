@@ -18,6 +18,7 @@ import dev.converge.node.json.Json;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.types.BuiltInCode;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,7 +32,8 @@ import java.util.Set;
  * context says which tags it overrides. So an add wins over a removal that had not seen it, and no
  * device is named in any state.
  */
-public final class Value extends ReplicatedEntity<ValueOperation, ValueOperation, Value.State> {
+public final class Value extends ReplicatedEntity<ValueOperation, ValueOperation, Value.State>
+    implements BuiltInCode {
   private static final Comparator<JsonNode> NUMBERS_FIRST =
       Comparator.comparing(JsonNode::isTextual)
           .thenComparing(JsonNode::decimalValue)

@@ -8,6 +8,7 @@ import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
+import dev.converge.pekko.BuiltInTypes;
 import dev.converge.pekko.EntityType;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,9 +19,10 @@ import java.util.Map;
  */
 public final class ValueType implements HostedType<ValueOperation, ValueOperation, Value.State> {
   private static final EntityType<ValueOperation, ValueOperation, Value.State> TYPE =
-      EntityType.<ValueOperation, ValueOperation, Value.State>of(
-              "value", ValueOperation.class, id -> new Value())
-          .withStates(new States());
+      BuiltInTypes.of(
+          EntityType.<ValueOperation, ValueOperation, Value.State>of(
+                  "value", ValueOperation.class, id -> new Value())
+              .withStates(new States()));
 
   /** {@code {"type":T,"tags":[[KEY,DOT,VALUE,REMOVES],...]}}. */
   private static final class States extends JsonStates<Value.State> {

@@ -7,6 +7,7 @@ import dev.converge.node.entity.YDocType.Chunk;
 import dev.converge.node.entity.YDocType.State;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.types.BuiltInCode;
 import dev.converge.pekko.types.DeltaEntity;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,7 +18,7 @@ import java.util.Set;
  * The behaviour of {@link YDocType}. A replaced chunk leaves no tombstone: if it is added again, it
  * only repeats updates that a snapshot has, and the next snapshot replaces it.
  */
-final class YDoc extends ReplicatedEntity<Add, Add, State> implements DeltaEntity {
+final class YDoc extends ReplicatedEntity<Add, Add, State> implements DeltaEntity, BuiltInCode {
   static final long MAX_CHARACTERS = 8 << 20;
 
   /** A full document must still have room for the snapshots that shrink it. */

@@ -9,6 +9,7 @@ import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
+import dev.converge.pekko.BuiltInTypes;
 import dev.converge.pekko.EntityType;
 import java.math.BigInteger;
 import java.util.HashMap;
@@ -27,7 +28,9 @@ import java.util.regex.Pattern;
  */
 public final class YDocType implements HostedType<YDocType.Add, YDocType.Add, YDocType.State> {
   static final EntityType<Add, Add, State> TYPE =
-      EntityType.<Add, Add, State>of("ydoc", Add.class, id -> new YDoc()).withStates(new States());
+      BuiltInTypes.of(
+          EntityType.<Add, Add, State>of("ydoc", Add.class, id -> new YDoc())
+              .withStates(new States()));
 
   private static final int MAX_PIECES = 4_096;
   private static final Pattern ID = Pattern.compile("[A-Za-z0-9.-]{1,64}");

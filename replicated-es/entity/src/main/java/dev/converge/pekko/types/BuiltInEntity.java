@@ -4,4 +4,4 @@ package dev.converge.pekko.types;
  * An entity whose handlers belong to Converge. No deploy changes them without a new revision, so a
  * state that they computed stays valid. Not part of the API.
  */
-public interface BuiltInEntity {}
+public interface BuiltInEntity extends BuiltInCode {}

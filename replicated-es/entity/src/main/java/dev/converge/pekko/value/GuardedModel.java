@@ -6,6 +6,7 @@ import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.fold.Lineage;
 import dev.converge.engine.fold.UserCode;
+import dev.converge.pekko.types.BuiltInCode;
 import java.lang.ref.SoftReference;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,15 +38,11 @@ public final class GuardedModel<S, E> implements CopyingModel<S, E> {
     this.warnings = warnings;
   }
 
-  /** Guards the model of an entity class, unless that is a built-in one. */
-  public static <S, E> EntityModel<S, E> of(Class<?> entity, EntityModel<S, E> plain) {
-    return isBuiltIn(entity) ? plain : new GuardedModel<>(plain, null, it -> {}, it -> {});
-  }
-
-  /** Returns whether a class belongs to a built-in type, whose states nothing modifies. */
-  public static boolean isBuiltIn(Class<?> type) {
-    return type.getName().startsWith("dev.converge.node.entity.")
-        || type.getName().startsWith("dev.converge.telemetry.");
+  /** Guards the model of an entity, unless that is a built-in one. */
+  public static <S, E> EntityModel<S, E> of(Object entity, EntityModel<S, E> plain) {
+    return entity instanceof BuiltInCode
+        ? plain
+        : new GuardedModel<>(plain, null, it -> {}, it -> {});
   }
 
   /** Returns a model that reports causes of divergence as alarms, and of cost as warnings. */

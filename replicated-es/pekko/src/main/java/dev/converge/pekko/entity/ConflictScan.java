@@ -2,7 +2,6 @@ package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.BuiltInTypes;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.types.Keys;
@@ -77,7 +76,7 @@ final class ConflictScan {
     this.writes = new ConcurrentWrites(due, RECENT_ENTITIES);
     this.position = new ScanPosition(stored.scanned().meet(due));
     for (EntityType<?, ?, ?> type : runtime.types().values()) {
-      boolean isCustom = !BuiltInTypes.contains(type);
+      boolean isCustom = !type.options().isBuiltIn();
       if (isCustom) {
         settingAside.add(type.name());
       }

@@ -66,7 +66,8 @@ final class EntityLevels {
 
   /** A client that used a timer's request id first would turn the firing into a duplicate. */
   private static void requireUnreserved(EntityType<?, ?, ?> type, OriginId key) {
-    if (!type.timers().isEmpty() && type.timers().stream().anyMatch(it -> it.reserves(key))) {
+    if (!type.options().timers().isEmpty()
+        && type.options().timers().stream().anyMatch(it -> it.reserves(key))) {
       throw Problem.badRequest(
           "the idempotency key '%s' is reserved for a timer of entity type '%s'; use another key"
               .formatted(key, type.name()));

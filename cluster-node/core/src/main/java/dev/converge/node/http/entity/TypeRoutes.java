@@ -89,6 +89,6 @@ public final class TypeRoutes {
   private void putSideEffects(ObjectNode node, EntityType<?, ?, ?> type) {
     int configured = (int) webhooks.stream().filter(one -> one.covers(type.name())).count();
     node.put("hooks", configured + type.reactions().size() + (type.finalHook() == null ? 0 : 1));
-    node.put("timers", type.timers().size());
+    node.put("timers", type.options().timers().size());
   }
 }

@@ -1,6 +1,7 @@
 package dev.converge.node.sync.registry;
 
 import dev.converge.engine.fold.EventContext;
+import dev.converge.pekko.BuiltInTypes;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
@@ -14,9 +15,10 @@ import org.jspecify.annotations.Nullable;
 public final class DeviceEntity
     extends ReplicatedEntity<DeviceEntity.Change, DeviceEntity.Change, DeviceRecord> {
   public static final EntityType<Change, Change, DeviceRecord> TYPE =
-      EntityType.<Change, Change, DeviceRecord>of(
-              "converge.device", Change.class, id -> new DeviceEntity())
-          .withStates(DeviceRecord.class);
+      BuiltInTypes.of(
+          EntityType.<Change, Change, DeviceRecord>of(
+                  "converge.device", Change.class, id -> new DeviceEntity())
+              .withStates(DeviceRecord.class));
 
   /**
    * Command and event.

@@ -53,7 +53,7 @@ public final class EventRecovery {
     List<E> events = former.stream().map(it -> decoded(live.kind().schema(), it)).toList();
     EventFields written = withOriginalTime(former.get(0));
     EventFields fields = written.inCommand(0, 1);
-    if (!live.kind().type().timers().isEmpty()
+    if (!live.kind().type().options().timers().isEmpty()
         && live.maySetAside()
         && !fields.isLinearizable()
         && fields.ruling() == null) {

@@ -10,7 +10,6 @@ import dev.converge.engine.fold.HistoryPage;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.engine.replica.EntityReplica;
-import dev.converge.pekko.BuiltInTypes;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
@@ -279,7 +278,7 @@ public final class LiveEntity<C, E, S> {
 
   /** Returns whether the fold can set this entity's events aside. */
   public boolean maySetAside() {
-    return !kind.model().commutes() && !BuiltInTypes.contains(kind.type());
+    return !kind.model().commutes() && !kind.type().options().isBuiltIn();
   }
 
   /** Returns the events that wait for a person, being set aside or in conflict with a timer. */

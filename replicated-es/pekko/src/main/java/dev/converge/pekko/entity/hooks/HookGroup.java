@@ -55,7 +55,7 @@ record HookGroup(String name, boolean awaitsFinality, @Nullable ChangeReceiver r
   }
 
   <C, E, S> @Nullable NamedReaction<E, S> reactionOf(EntityType<C, E, S> type) {
-    for (NamedReaction<E, S> reaction : NamedReaction.allOf(type)) {
+    for (NamedReaction<E, S> reaction : type.options().reactions()) {
       if (equals(of(reaction))) {
         return reaction;
       }

@@ -116,7 +116,7 @@ public final class HookGroups implements HookRunner {
       all.add(group);
     }
     for (EntityType<?, ?, ?> type : types) {
-      for (NamedReaction<?, ?> reaction : NamedReaction.allOf(type)) {
+      for (NamedReaction<?, ?> reaction : type.options().reactions()) {
         all.add(HookGroup.of(reaction));
       }
     }
