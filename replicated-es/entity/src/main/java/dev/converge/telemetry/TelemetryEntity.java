@@ -7,7 +7,7 @@ import dev.converge.node.json.Numbers;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.types.BuiltInCode;
+import dev.converge.pekko.value.BuiltInCode;
 import java.util.List;
 
 /** The telemetry of one device. The readings stay in the events; the state only summarizes them. */

@@ -5,7 +5,7 @@ import dev.converge.engine.fold.Folded;
 import dev.converge.node.store.binding.EntitiesBinding;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.javadsl.EventTags;
+import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.types.Keys;
 import java.time.Instant;
@@ -130,7 +130,7 @@ final class Queries {
 
   private static Map<String, EntityType<?, ?, ?>> tagged(Entities entities) {
     Map<String, EntityType<?, ?, ?>> types = new TreeMap<>(entities.hostedTypes());
-    types.values().removeIf(type -> !EventTags.areDeclaredBy(type));
+    types.values().removeIf(type -> !ReplicatedEventSourcing.declaresTags(type));
     if (types.isEmpty()) {
       throw new IllegalArgumentException(
           "no entity type of this node has tags; override tagsFor in its ReplicatedEventSourcedBehavior");

@@ -13,7 +13,7 @@ import dev.converge.pekko.FinalFeed.Unreadable;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedGoneException;
 import dev.converge.pekko.feed.FeedPlace;
-import dev.converge.pekko.javadsl.EventTags;
+import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
 import dev.converge.pekko.types.Keys;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -161,7 +161,8 @@ record SlicePages<E>(
   }
 
   private boolean isTagged(String key, Folded<?> outcome) {
-    return tag == null || EventTags.atOrigin(typeOf(key), Keys.idOf(key), outcome).contains(tag);
+    return tag == null
+        || ReplicatedEventSourcing.tagsAtOrigin(typeOf(key), Keys.idOf(key), outcome).contains(tag);
   }
 
   private static List<Entry> entries(Result read) {

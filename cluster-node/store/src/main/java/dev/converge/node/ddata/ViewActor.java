@@ -77,7 +77,8 @@ final class ViewActor {
     this.context = context;
     this.binding = EntitiesBinding.of(context.getSystem());
     this.serialization = SerializationExtension.get(context.getSystem());
-    this.replicator = context.spawn(ReplicatorSupport.following(this::store), "store");
+    this.replicator =
+        context.spawn(dev.converge.node.replicator.Replicator.following(this::store), "store");
   }
 
   static Behavior<Command> create() {

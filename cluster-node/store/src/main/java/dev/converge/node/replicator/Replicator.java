@@ -4,11 +4,13 @@ import static dev.converge.node.replicator.ReplicatorSupport.requireAll;
 import static dev.converge.node.replicator.ReplicatorSupport.requirePositive;
 
 import dev.converge.crdt.causal.CausalCrdt;
+import dev.converge.crdt.platform.InternalApi;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.Mutation;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 
@@ -34,6 +36,16 @@ public final class Replicator {
    */
   public static Behavior<Command> behavior(DistributedData store) {
     return ReplicatorActor.create(() -> store);
+  }
+
+  /**
+   * Returns a replicator that follows a node across its restarts.
+   *
+   * @param store returns the current store, or throws if there is none
+   */
+  @InternalApi
+  public static Behavior<Command> following(Supplier<DistributedData> store) {
+    return ReplicatorActor.create(store);
   }
 
   /** A message to the replicator. */

@@ -1,6 +1,5 @@
 package dev.converge.node.replicator;
 
-import dev.converge.node.store.DistributedData;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,7 +7,6 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.util.Timeout;
@@ -24,15 +22,6 @@ public final class ReplicatorSupport {
   private record Adapted(Supplier<?> message) {}
 
   private ReplicatorSupport() {}
-
-  /**
-   * Returns a replicator that follows a node across its restarts.
-   *
-   * @param store returns the current store, or throws if there is none
-   */
-  public static Behavior<Replicator.Command> following(Supplier<DistributedData> store) {
-    return ReplicatorActor.create(store);
-  }
 
   public static void requirePositive(Duration timeout) {
     if (timeout.isNegative() || timeout.isZero()) {

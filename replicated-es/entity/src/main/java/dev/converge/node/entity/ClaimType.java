@@ -19,7 +19,7 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.types.BatchRestrictions;
-import dev.converge.pekko.types.BuiltInCode;
+import dev.converge.pekko.value.BuiltInCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -12,7 +12,7 @@ import dev.converge.pekko.BuiltInTypes;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.types.BuiltInCode;
+import dev.converge.pekko.value.BuiltInCode;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;

@@ -18,7 +18,7 @@ import dev.converge.node.json.Json;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.types.BuiltInCode;
+import dev.converge.pekko.value.BuiltInCode;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;

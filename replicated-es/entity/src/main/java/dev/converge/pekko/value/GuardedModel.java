@@ -6,7 +6,6 @@ import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.fold.Lineage;
 import dev.converge.engine.fold.UserCode;
-import dev.converge.pekko.types.BuiltInCode;
 import java.lang.ref.SoftReference;
 import java.util.Objects;
 import java.util.Optional;

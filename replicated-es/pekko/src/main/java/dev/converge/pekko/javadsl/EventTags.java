@@ -10,16 +10,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the tags of events for the read journal.
- *
- * <p>For Converge's own modules; not part of the API.
- */
-public final class EventTags {
+/** Reads the tags of events for the read journal. */
+final class EventTags {
   private EventTags() {}
 
-  /** Returns whether a type's class overrides {@code tagsFor}. */
-  public static boolean areDeclaredBy(EntityType<?, ?, ?> type) {
+  static boolean areDeclaredBy(EntityType<?, ?, ?> type) {
     Object behavior = ExampleEntity.of(id -> behaviorOf(type, id));
     return behavior != null
         && Stream.<Class<?>>iterate(
@@ -30,8 +25,7 @@ public final class EventTags {
             .anyMatch(method -> method.getName().equals("tagsFor"));
   }
 
-  /** Returns the tags of an entity's event, as its origin would give them. */
-  public static Set<String> atOrigin(EntityType<?, ?, ?> type, String id, Folded<?> outcome) {
+  static Set<String> atOrigin(EntityType<?, ?, ?> type, String id, Folded<?> outcome) {
     // The constructor must not see the event's context.
     var behavior = behaviorOf(type, id);
     ReplicationContext.EVENT.set(EventContext.of(outcome.event(), outcome.decision(), List.of()));

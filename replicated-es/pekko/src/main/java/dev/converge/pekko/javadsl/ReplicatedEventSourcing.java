@@ -1,5 +1,7 @@
 package dev.converge.pekko.javadsl;
 
+import dev.converge.crdt.platform.InternalApi;
+import dev.converge.engine.fold.Folded;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
@@ -8,6 +10,7 @@ import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.SingleWriter;
 import dev.converge.pekko.types.ReplyRefs;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -155,5 +158,17 @@ public final class ReplicatedEventSourcing {
   @SuppressWarnings("unchecked") // it accepts any message
   public static <R> ActorRef<R> noReply() {
     return (ActorRef<R>) NO_REPLY;
+  }
+
+  /** Returns whether a type's class overrides {@code tagsFor}. */
+  @InternalApi
+  public static boolean declaresTags(EntityType<?, ?, ?> type) {
+    return EventTags.areDeclaredBy(type);
+  }
+
+  /** Returns the tags of an entity's event, as its origin would give them. */
+  @InternalApi
+  public static Set<String> tagsAtOrigin(EntityType<?, ?, ?> type, String id, Folded<?> outcome) {
+    return EventTags.atOrigin(type, id, outcome);
   }
 }

@@ -27,7 +27,7 @@ final class FinalityRequests {
   private static final Duration URGENT_ROUND = Duration.ofMillis(25);
 
   private final MembershipContext context;
-  private final Supplier<@Nullable Member> member;
+  private final Supplier<@Nullable Participant> member;
   private final boolean isUrgent;
   private boolean isPaused;
   private boolean isWanted;
@@ -42,7 +42,8 @@ final class FinalityRequests {
 
   private final AtomicBoolean isSignalled = new AtomicBoolean();
 
-  FinalityRequests(MembershipContext context, Supplier<@Nullable Member> member, boolean isUrgent) {
+  FinalityRequests(
+      MembershipContext context, Supplier<@Nullable Participant> member, boolean isUrgent) {
     this.isUrgent = isUrgent;
     this.context = context;
     this.member = member;
@@ -50,7 +51,7 @@ final class FinalityRequests {
 
   /** Starts a round now, or after the pause that follows the last one. Call it on the loop. */
   void request() {
-    Member self = member.get();
+    Participant self = member.get();
     isWanted = isPaused;
     if (isPaused || self == null) {
       return;

@@ -125,7 +125,7 @@ public record Handover(ReplicaId successor, Way way, ReplicaId journalId, long r
     states.put(Epochs.STATE, MembershipCodec.durable(membership.durable()));
 
     if (way != Way.SAME_JOURNAL) {
-      states.put(Incarnation.MARKS, new LogSummary().encode());
+      states.put(MembershipRecords.MARKS, new LogSummary().encode());
     }
     return states;
   }

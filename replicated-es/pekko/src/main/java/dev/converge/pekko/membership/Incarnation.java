@@ -89,8 +89,6 @@ import org.slf4j.Logger;
  * </table>
  */
 final class Incarnation {
-  /** The name of the stored summary of joins and floors. */
-  static final String MARKS = "marks";
 
   private static final Logger LOG = Loggers.of(Incarnation.class);
 
@@ -181,7 +179,7 @@ final class Incarnation {
             SetName.of(durable), durable.history(), (a, b) -> b.epoch() > a.epoch() ? b : a);
       }
     }
-    summary = log.state(MARKS).map(LogSummary::decode).orElseGet(LogSummary::new);
+    summary = log.state(MembershipRecords.MARKS).map(LogSummary::decode).orElseGet(LogSummary::new);
     summary.load(log);
     lineage.joined(summary);
     peers.load();

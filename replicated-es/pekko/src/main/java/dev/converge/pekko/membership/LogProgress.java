@@ -21,7 +21,7 @@ final class LogProgress {
   private final Frontiers frontiers;
   private final Floors floors;
   private final MembershipRecords markRows;
-  private final Member.Listener listener;
+  private final Listener listener;
   private final WatermarkPublisher watermarks;
   private final RelayedWatermarks relayed = new RelayedWatermarks();
   private final OpenEvents openEvents = new OpenEvents();
@@ -35,7 +35,7 @@ final class LogProgress {
       Epochs epochs,
       LogSummary summary,
       Floors floors,
-      Member.Listener listener) {
+      Listener listener) {
     this.context = context;
     this.floors = floors;
     this.listener = listener;
@@ -167,5 +167,14 @@ final class LogProgress {
   /** Returns the events that were stored since the start, and may not be final. */
   OpenEvents openEvents() {
     return openEvents;
+  }
+
+  /** The side of the entities. */
+  interface Listener {
+    /** Returns the final time that the entities know. */
+    HybridTimestamp finalTime();
+
+    /** Rechecks the waits for held or safe positions. */
+    void settle();
   }
 }

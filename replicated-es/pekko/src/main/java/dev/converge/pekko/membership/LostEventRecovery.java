@@ -33,6 +33,9 @@ import org.slf4j.Logger;
  * former database is kept, and so is one with events that are not known to be present.
  */
 final class LostEventRecovery {
+  /** The name of the value that marks a journal of the attic as having nothing but a tail. */
+  static final String TAIL_ONLY = "tail-only";
+
   /**
    * The name of the value that marks an incarnation as ended, with the local row after which it
    * ended.
@@ -88,7 +91,7 @@ final class LostEventRecovery {
     this.membership = membership;
     this.formerIds =
         formerLogs.stream()
-            .filter(it -> it.state(Tail.ONLY).isEmpty())
+            .filter(it -> it.state(TAIL_ONLY).isEmpty())
             .map(ReplicaLog::self)
             .toList();
     for (ReplicaLog former : formerLogs) {

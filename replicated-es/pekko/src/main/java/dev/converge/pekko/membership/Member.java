@@ -1,7 +1,6 @@
 package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.Dot;
-import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
@@ -35,19 +34,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** A member of a replica set. It connects the components that drive the engine's state machines. */
-final class Member implements Epochs.Listener, LifecycleDriver.Listener {
+final class Member implements Epochs.Listener, LifecycleDriver.Listener, Participant {
   private static final Logger LOG = Loggers.of(Member.class);
 
   /** A listener for changes that concern other components. */
-  interface Listener {
+  interface Listener extends LogProgress.Listener {
     /** Signals that the set, the frontier, or whether writes are accepted may have changed. */
     void changed();
-
-    /** Returns the final time that the entities know. */
-    HybridTimestamp finalTime();
-
-    /** Rechecks the waits for held or safe positions. */
-    void settle();
 
     /** Signals that a log has been closed after this row. */
     void closed(Dot end);
@@ -414,8 +407,8 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
             || (!epochs.isActive() && lossCheck.hasAllVotes()));
   }
 
-  /** Returns whether others may rely on this replica's rows. */
-  boolean takesPart() {
+  @Override
+  public boolean takesPart() {
     return lifecycle.isActive() && epochs.isActive() && !over && !outdated.holds();
   }
 
@@ -552,7 +545,8 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     return epochs.pushesTo(peer, epoch, held);
   }
 
-  ReplicaSet set() {
+  @Override
+  public ReplicaSet set() {
     return epochs.set();
   }
 
@@ -580,7 +574,8 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     return floors.history();
   }
 
-  LogProgress progress() {
+  @Override
+  public LogProgress progress() {
     return progress;
   }
 
@@ -609,7 +604,8 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     return recovery.isDone();
   }
 
-  Epochs epochs() {
+  @Override
+  public Epochs epochs() {
     return epochs;
   }
 

@@ -17,6 +17,9 @@ import org.slf4j.Logger;
 
 /** The interpretation of log rows' contents for a member of the set. */
 final class MembershipRecords {
+  /** The name of the stored summary of joins and floors. */
+  static final String MARKS = "marks";
+
   private static final Logger LOG = Loggers.of(MembershipRecords.class);
 
   private final MembershipContext context;
@@ -69,7 +72,7 @@ final class MembershipRecords {
   /** Stores the summary of the handled rows. */
   void store() {
     context.then(
-        context.log.putState(Incarnation.MARKS, summary.encode(context.log.lineage())),
+        context.log.putState(MARKS, summary.encode(context.log.lineage())),
         stored -> {},
         error ->
             LOG.debug(

@@ -20,7 +20,7 @@ final class ReadBarrier {
   private static final int FORMAT_VERSION = 1;
 
   private final MembershipContext context;
-  private final Supplier<@Nullable Member> member;
+  private final Supplier<@Nullable Participant> member;
 
   /** The round that has not begun. Guarded by this. */
   private @Nullable CompletableFuture<VersionVector> next;
@@ -28,7 +28,7 @@ final class ReadBarrier {
   /** Confined to the loop. */
   private @Nullable CompletableFuture<VersionVector> current;
 
-  ReadBarrier(MembershipContext context, Supplier<@Nullable Member> member) {
+  ReadBarrier(MembershipContext context, Supplier<@Nullable Participant> member) {
     this.context = context;
     this.member = member;
     context.atEnd(
@@ -88,7 +88,7 @@ final class ReadBarrier {
   }
 
   private CompletionStage<VersionVector> ask() {
-    Member self = member.get();
+    Participant self = member.get();
     if (self == null || !self.takesPart()) {
       return CompletableFuture.failedFuture(
           new MembershipException("this node is not an active member of one cluster"));
@@ -123,7 +123,8 @@ final class ReadBarrier {
   }
 
   /** Responds to a peer, unless its epoch is over: it would not ask all present members. */
-  static CompletionStage<byte[]> respond(MembershipContext context, Member self, byte[] request) {
+  static CompletionStage<byte[]> respond(
+      MembershipContext context, Participant self, byte[] request) {
     long epoch =
         VersionedReader.read("a read barrier", FORMAT_VERSION, request, VersionedReader::number);
     if (epoch < self.set().epoch()) {

@@ -26,8 +26,6 @@ import java.util.function.BiPredicate;
  * <p>For Converge's own modules; not part of the API.
  */
 public final class Tail {
-  /** The name of the value that marks a journal of the attic as having nothing but a tail. */
-  static final String ONLY = "tail-only";
 
   /** With more entities, derived files are rebuilt, so that memory and the list stay bounded. */
   private static final int MAX_KEYS = 100_000;
@@ -147,7 +145,7 @@ public final class Tail {
   public static Map<String, byte[]> savedStates(Map<String, byte[]> present) {
     Map<String, byte[]> states = new TreeMap<>(present);
     states.keySet().removeAll(List.of(Handover.STATE, RemovedTail.STATE, RemovedTail.EARLIER));
-    states.put(ONLY, new byte[] {1});
+    states.put(LostEventRecovery.TAIL_ONLY, new byte[] {1});
     return states;
   }
 

@@ -130,7 +130,7 @@ class EpochCheckpointTest extends SimScript {
     assertThat(world.books().returnsInPlace).isEqualTo(12);
     assertThat(MembershipCodec.durable(disk.states.get(Epochs.STATE)).history().decisions())
         .hasSize(4);
-    assertThat(LogSummary.decode(disk.states.get(Incarnation.MARKS)).joins())
+    assertThat(LogSummary.decode(disk.states.get(MembershipRecords.MARKS)).joins())
         .hasSize(12)
         .allSatisfy(
             record -> assertThat(record.change().base().entries()).hasSizeLessThanOrEqualTo(5));

@@ -1,4 +1,4 @@
-package dev.converge.pekko.types;
+package dev.converge.pekko.value;
 
 /**
  * An entity or a state codec that belongs to Converge. Nothing modifies its states, so they need no
