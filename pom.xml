@@ -490,7 +490,7 @@
             </signature>
             <!-- D8 turns records into plain classes. -->
             <ignores><ignore>java.lang.Record</ignore></ignores>
-            <annotations><annotation>dev.converge.crdt.platform.BeyondApi26</annotation></annotations>
+            <annotations><annotation>dev.converge.crdt.internal.BeyondApi26</annotation></annotations>
           </configuration>
           <executions>
             <execution>

@@ -1,6 +1,10 @@
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import java.lang.classfile.AttributedElement;
+import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.MethodModel;
+import java.lang.constant.ClassDesc;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,196 +13,215 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /**
- * Checks that api.txt is closed: every type in a listed signature is listed or marked internal.
- * Also checks that the last release had what it records as removed, and that no listed record has
- * changed its components since then, unless its constructor is recorded so.
+ * Checks that api.txt is closed: a signature in the API names only types of the API, unless it is
+ * marked {@code @InternalApi}. Also checks that the last release had what api.txt records as
+ * removed, and that no record has changed its components since then, unless its constructor is
+ * recorded so. Prints what the comparison with the release must leave out, separated by ";".
  *
- * <p>Arguments: api.txt, the current jars, and the jars of the release; jars are separated by ";".
- * It reads the output of javap, so it needs none of the jars' dependencies.
+ * <p>Arguments: api.txt and the current jars, then those of the release; jars are separated by ";".
  */
 final class ApiBoundary {
-  private static final String INTERNAL = "internal ";
-  private static final String REMOVED = "removed ";
-  private static final Pattern OWN_TYPE =
-      Pattern.compile("dev\\.converge(\\.[a-z]\\w*)*\\.[A-Z][\\w$]*");
+  private static final Pattern OWN_TYPE = Pattern.compile("dev/converge/[\\w/$]+");
+  private static final int VISIBLE = ClassFile.ACC_PUBLIC | ClassFile.ACC_PROTECTED;
 
-  /** A class as javap prints it. */
-  private record Type(String header, List<String> members) {
-    boolean isPublic() {
-      return header.startsWith("public ");
+  /** A field or method, named as in api.txt, with the types in its signature. */
+  private record Member(String name, List<String> types, boolean isInternal) {}
+
+  /** The classes of one version, and the lines of its api.txt. */
+  private record Version(List<String> lines, Map<String, ClassModel> types) {
+    List<String> linesAfter(String prefix) {
+      return lines.stream()
+          .filter(line -> line.startsWith(prefix))
+          .map(line -> line.substring(prefix.length()))
+          .toList();
     }
 
-    List<String> signatures() {
-      List<String> all = new ArrayList<>(List.of(header));
-      members.stream().filter(line -> line.matches("(public|protected) .*")).forEach(all::add);
-      return all;
-    }
-
-    boolean hasMember(String name) {
-      return members.stream().anyMatch(line -> line.matches(".*[ .]\\Q" + name + "\\E[(;].*"));
-    }
-
-    List<String> recordComponents() {
-      return header.contains(" extends java.lang.Record")
-          ? members.stream().filter(line -> line.matches("private final [^(]*")).toList()
-          : List.of();
+    boolean isApi(String name) {
+      ClassModel type = types.get(name);
+      if (type == null || !isVisible(type) || isMarked(type) || lines.contains("internal " + name)) {
+        return false;
+      }
+      int nested = name.lastIndexOf('$');
+      return lines.contains(name)
+          || (nested < 0 ? lines.contains(packageOf(name)) : isApi(name.substring(0, nested)));
     }
   }
 
-  private final Set<String> listed = new TreeSet<>();
-  private final Set<String> internal = new TreeSet<>();
-  private final Set<String> removed = new TreeSet<>();
   private final Set<String> problems = new TreeSet<>();
+  private final Version current;
+  private final Version released;
+
+  private ApiBoundary(Version current, Version released) {
+    this.current = current;
+    this.released = released;
+  }
 
   public static void main(String[] args) throws IOException {
-    ApiBoundary api = new ApiBoundary(Files.readAllLines(Path.of(args[0])));
-    Map<String, Type> current = read(args[1]);
-    api.checkEntries(current);
-    api.checkSignatures(current);
-    Map<String, Type> released = read(args[2]);
-    api.checkRemovals(released);
-    api.checkRecords(current, released);
+    ApiBoundary api = new ApiBoundary(read(args[0], args[1]), read(args[2], args[3]));
+    api.checkEntries();
+    api.checkSignatures();
+    api.checkRemovals();
+    api.checkRecords();
+    System.out.println(String.join(";", api.exclusions()));
     api.problems.forEach(problem -> System.err.println("api: " + problem));
     System.exit(api.problems.isEmpty() ? 0 : 1);
   }
 
-  private ApiBoundary(List<String> lines) {
-    for (String line : lines) {
-      if (line.startsWith(INTERNAL)) {
-        internal.add(line.substring(INTERNAL.length()));
-      } else if (line.startsWith(REMOVED)) {
-        removed.add(line.substring(REMOVED.length()));
-      } else if (!line.isBlank() && !line.startsWith("#")) {
-        listed.add(line);
+  private void checkEntries() {
+    Set<String> unknown = new TreeSet<>(current.linesAfter("internal "));
+    current.linesAfter("dev.").forEach(rest -> unknown.add("dev." + rest));
+    current.types.keySet().forEach(name -> unknown.removeAll(List.of(name, packageOf(name))));
+    unknown.forEach(it -> problems.add(it + " is in api.txt but in no jar; correct the line"));
+  }
+
+  private void checkSignatures() {
+    for (String name : current.types.keySet()) {
+      for (Member member : current.isApi(name) ? members(current, name) : List.<Member>of()) {
+        member.types.stream()
+            .filter(type -> !member.isInternal && !current.isApi(type))
+            .forEach(
+                type ->
+                    problems.add(
+                        "%s uses the internal type %s; mark it @InternalApi, or move the type"
+                            .formatted(member.name, type)));
       }
     }
   }
 
-  private void checkEntries(Map<String, Type> types) {
-    Set<String> unknown = new TreeSet<>(listed);
-    unknown.addAll(internal);
-    types.keySet().forEach(name -> unknown.removeAll(entriesFor(name)));
-    unknown.forEach(
-        entry -> problems.add(entry + " is in api.txt but in no jar; correct the line"));
-  }
-
-  private void checkSignatures(Map<String, Type> types) {
-    Map<String, String> missing = new TreeMap<>();
-    types.forEach(
-        (name, type) -> {
-          if (!isApi(name, types)) {
-            return;
-          }
-          for (String signature : type.signatures()) {
-            for (Matcher used = OWN_TYPE.matcher(signature); used.find(); ) {
-              String other = used.group();
-              if (isVisible(other, types) && !isIn(listed, other) && !isIn(internal, other)) {
-                missing.putIfAbsent(outermost(other), name);
-              }
-            }
-          }
-        });
-    missing.forEach(
-        (type, user) ->
-            problems.add(
-                type
-                    + " is in a signature of "
-                    + user
-                    + "; list it in api.txt, or mark it internal there"));
-  }
-
-  private void checkRemovals(Map<String, Type> released) {
-    for (String entry : removed) {
-      String[] parts = entry.split("[#(]");
-      Type type = released.get(parts[0]);
-      if (type == null || (parts.length > 1 && !type.hasMember(parts[1]))) {
+  private void checkRemovals() {
+    for (String entry : current.linesAfter("removed ")) {
+      String type = entry.split("#")[0];
+      if (!released.types.containsKey(type)
+          || (entry.contains("#")
+              && members(released, type).stream().noneMatch(it -> it.name.equals(entry)))) {
         problems.add(entry + " is not in the last release; correct or delete its line in api.txt");
       }
     }
   }
 
-  private boolean hasRemovedConstructor(String name) {
-    String constructor = name + "#" + name.substring(name.lastIndexOf('.') + 1) + "(";
-    return removed.stream().anyMatch(entry -> entry.startsWith(constructor));
+  private void checkRecords() {
+    List<String> removed = current.linesAfter("removed ");
+    for (String name : released.types.keySet()) {
+      if (released.isApi(name)
+          && current.isApi(name)
+          && removed.stream().noneMatch(it -> it.startsWith(name + "#" + constructor(name) + "("))
+          && !components(released, name).equals(components(current, name))) {
+        problems.add(
+            ("the record %s has changed components since the last release; use a builder or a new"
+                    + " type, or record its constructor as removed in api.txt")
+                .formatted(name));
+      }
+    }
   }
 
-  private void checkRecords(Map<String, Type> current, Map<String, Type> released) {
-    released.forEach(
-        (name, old) -> {
-          Type now = current.get(name);
-          if (now != null
-              && isApi(name, released)
-              && !hasRemovedConstructor(name)
-              && !now.recordComponents().equals(old.recordComponents())) {
-            problems.add(
-                "the record "
-                    + name
-                    + " has changed components since the last release; use a builder or a new"
-                    + " type, or record its constructor as removed in api.txt");
-          }
-        });
+  /** Returns what is recorded as removed, and what was internal in the release or is so now. */
+  private Set<String> exclusions() {
+    Set<String> all = new TreeSet<>(current.linesAfter("removed "));
+    for (String name : released.types.keySet()) {
+      if (!released.isApi(name)) {
+        // Excluding a class would also exclude the API that is nested in it.
+        if (isVisible(released.types.get(name))
+            && current.lines.contains(packageOf(name))
+            && current.linesAfter(name + "$").isEmpty()) {
+          all.add(name);
+        }
+        continue;
+      }
+      for (Member member : members(released, name)) {
+        if (member.isInternal || !member.types.stream().allMatch(current::isApi)) {
+          all.add(member.name);
+        }
+      }
+    }
+    return all;
   }
 
-  private boolean isApi(String name, Map<String, Type> types) {
-    boolean isListed = listed.contains(name) || (isIn(listed, name) && !isIn(internal, name));
-    return isListed && isVisible(name, types);
+  private static List<Member> members(Version version, String name) {
+    ClassModel type = version.types.get(name);
+    List<Member> all = new ArrayList<>();
+    type.fields().stream()
+        .filter(field -> (field.flags().flagsMask() & VISIBLE) != 0)
+        .forEach(
+            field ->
+                all.add(member(name + "#" + field.fieldName(), field, field.fieldType().toString())));
+    for (MethodModel method : type.methods()) {
+      if ((method.flags().flagsMask() & VISIBLE) != 0) {
+        String own = method.methodName().toString().replace("<init>", constructor(name));
+        String parameters =
+            method.methodTypeSymbol().parameterList().stream()
+                .map(ApiBoundary::nameOf)
+                .collect(Collectors.joining(",", "(", ")"));
+        all.add(member(name + "#" + own + parameters, method, method.methodType().toString()));
+      }
+    }
+    return all;
   }
 
-  private static boolean isVisible(String name, Map<String, Type> types) {
-    Type type = types.get(name);
-    int nested = name.lastIndexOf('$');
-    return type != null
-        && type.isPublic()
-        && (nested < 0 || isVisible(name.substring(0, nested), types));
+  private static Member member(String name, AttributedElement element, String descriptor) {
+    String signature =
+        element.findAttribute(Attributes.signature()).map(it -> it.signature() + "").orElse("");
+    List<String> types =
+        OWN_TYPE
+            .matcher(descriptor + signature)
+            .results()
+            .map(it -> it.group().replace('/', '.'))
+            .toList();
+    boolean isBridge =
+        element instanceof MethodModel it && (it.flags().flagsMask() & ClassFile.ACC_BRIDGE) != 0;
+    return new Member(name, types, isBridge || isMarked(element));
   }
 
-  private static boolean isIn(Set<String> entries, String name) {
-    return entriesFor(name).stream().anyMatch(entries::contains);
+  /** Returns their names; the comparison of the accessors finds a changed type. */
+  private static List<String> components(Version version, String name) {
+    return version.types.get(name).findAttribute(Attributes.record()).stream()
+        .flatMap(it -> it.components().stream())
+        .map(it -> it.name().toString())
+        .toList();
   }
 
-  /** Returns the lines that cover a class: itself, its outermost class and its package. */
-  private static List<String> entriesFor(String name) {
-    return List.of(name, outermost(name), name.substring(0, name.lastIndexOf('.')));
+  private static boolean isMarked(AttributedElement element) {
+    return element.findAttribute(Attributes.runtimeInvisibleAnnotations()).stream()
+        .flatMap(it -> it.annotations().stream())
+        .anyMatch(it -> it.classSymbol().displayName().equals("InternalApi"));
   }
 
-  private static String outermost(String name) {
-    return name.replaceFirst("\\$.*", "");
+  private static boolean isVisible(ClassModel type) {
+    return (type.flags().flagsMask() & ClassFile.ACC_PUBLIC) != 0;
   }
 
-  private static Map<String, Type> read(String jars) throws IOException {
-    List<String> arguments = new ArrayList<>(List.of("-private", "-cp", jars.replace(';', ':')));
+  private static String nameOf(ClassDesc type) {
+    if (type.isArray()) {
+      return nameOf(type.componentType()) + "[]";
+    }
+    return (type.isPrimitive() ? "" : type.packageName() + ".") + type.displayName();
+  }
+
+  private static String packageOf(String name) {
+    return name.substring(0, name.lastIndexOf('.'));
+  }
+
+  private static String constructor(String name) {
+    return name.substring(name.lastIndexOf('.') + 1);
+  }
+
+  private static Version read(String list, String jars) throws IOException {
+    Map<String, ClassModel> types = new TreeMap<>();
     for (String jar : jars.split(";")) {
       try (ZipFile zip = new ZipFile(jar)) {
-        zip.stream()
-            .map(ZipEntry::getName)
-            .filter(entry -> entry.matches("dev/[\\w/$]*\\.class"))
-            .forEach(entry -> arguments.add(entry.replace(".class", "")));
+        for (ZipEntry entry : zip.stream().toList()) {
+          if (entry.getName().matches("dev/[\\w/$]*\\.class")) {
+            ClassModel type = ClassFile.of().parse(zip.getInputStream(entry).readAllBytes());
+            types.put(nameOf(type.thisClass().asSymbol()), type);
+          }
+        }
       }
     }
-    StringWriter output = new StringWriter();
-    ToolProvider javap = ToolProvider.findFirst("javap").orElseThrow();
-    PrintWriter errors = new PrintWriter(System.err, true);
-    if (javap.run(new PrintWriter(output), errors, arguments.toArray(String[]::new)) != 0) {
-      throw new IOException("javap cannot read " + jars);
-    }
-    Map<String, Type> types = new TreeMap<>();
-    List<String> members = new ArrayList<>();
-    for (String line : output.toString().lines().toList()) {
-      Matcher name = OWN_TYPE.matcher(line);
-      if (line.endsWith("{") && name.find()) {
-        members = new ArrayList<>();
-        types.put(name.group(), new Type(line, members));
-      } else if (line.startsWith("  ")) {
-        members.add(line.strip());
-      }
-    }
-    return types;
+    return new Version(Files.readAllLines(Path.of(list)), types);
   }
 }

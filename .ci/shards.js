@@ -89,7 +89,7 @@ export const SOAKS = {
     tests:
       'crdt/* replicated-es/engine/* replicated-es/entity/* cluster-node/store/* cluster-node/embedded/* cluster-node/core/* *HistoriesTest TimersAndReactionsTest',
   },
-  disks: { tests: 'node/disk/* pekko/journal/* node/backup/* KilledDeviceTest', options: RANDOM },
+  disks: { tests: 'node/disk/* replica/journal/* node/backup/* KilledDeviceTest', options: RANDOM },
   regions: { tests: '@region LocalRegionsProcessTest', options: RANDOM },
   javascript: { tests: 'BrowserClientTest NativeClientTest SiteHubTest TillsTest', options: RANDOM },
   'device-writes': { tests: 'DeviceWritesTest', pieces: 2, options: `${RANDOM} -Dconverge.seeds=100` },

@@ -14,6 +14,7 @@
   <modules>
     <module>engine</module>
     <module>entity</module>
-    <module>pekko</module>
+    <module>runtime</module>
+    <module>actors</module>
   </modules>
 </project>

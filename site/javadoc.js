@@ -4,7 +4,7 @@ import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { delimiter, dirname, join } from 'node:path';
 import { FILES, ROOT, read, TARGET } from './repository.js';
 
-const OVERVIEW = `<body>The stable Java API. Other public classes are internal, and so are the members that use them.
+const OVERVIEW = `<body>The stable Java API. Other packages are internal, and so are the members marked InternalApi.
 See also the <a href="../index.html">manual</a>.</body>`;
 
 const lines = new Set(read('docs/api.txt').split('\n'));

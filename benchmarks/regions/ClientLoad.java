@@ -1,6 +1,6 @@
 import dev.converge.client.ConvergeClient;
-import dev.converge.node.store.bucket.Buckets;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.node.store.internal.bucket.Buckets;
+import dev.converge.replica.partition.PartitionLayout;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

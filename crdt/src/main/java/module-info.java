@@ -15,6 +15,6 @@ module dev.converge.crdt {
   exports dev.converge.crdt.clock;
   exports dev.converge.crdt.json;
   exports dev.converge.crdt.persistent;
-  exports dev.converge.crdt.platform;
+  exports dev.converge.crdt.internal;
   exports dev.converge.crdt.sequence;
 }

@@ -1,6 +1,6 @@
 package dev.converge.benchmarks;
 
-import dev.converge.pekko.peer.PeerTransport;
+import dev.converge.replica.peer.PeerTransport;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,7 +1,7 @@
 package dev.converge.benchmarks;
 
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.Dialect;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.Dialect;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.converge.benchmarks;
 
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.Key;
-import dev.converge.node.store.ReplicatedStore;
+import dev.converge.node.store.internal.ReplicatedStore;
 import dev.converge.node.store.StoreType;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -10,7 +10,7 @@ import dev.converge.pekko.javadsl.EventHandler;
 import dev.converge.pekko.javadsl.PersistenceId;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcedBehavior;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
-import dev.converge.pekko.types.WireException;
+import dev.converge.entity.internal.types.WireException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

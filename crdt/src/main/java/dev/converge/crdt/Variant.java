@@ -1,6 +1,6 @@
 package dev.converge.crdt;
 
-import static dev.converge.crdt.platform.Backports.listOf;
+import static dev.converge.crdt.internal.Backports.listOf;
 
 import dev.converge.crdt.causal.Causal;
 import dev.converge.crdt.causal.CausalCrdt;

@@ -11,6 +11,8 @@
  * {@link dev.converge.crdt.BoundedCounter} cannot be nested. Clocks are in {@link
  * dev.converge.crdt.clock}, lists and text are in {@link dev.converge.crdt.sequence}, and
  * serialization is in {@link dev.converge.crdt.binary} and {@code dev.converge.crdt.json}.
+ *
+ * <p>This package is part of the API.
  */
 @NullMarked
 package dev.converge.crdt;

@@ -9,6 +9,8 @@
 -keepclassmembers enum com.fasterxml.jackson.** { *; }
 -keep class dev.converge.node.entity.** { *; }
 -keep class dev.converge.escrow.** { *; }
+-keep class dev.converge.entity.internal.builtin.** { *; }
+-keep class dev.converge.entity.internal.escrow.** { *; }
 
 # Stored names are read by Enum.valueOf, which finds the constants by reflection.
 -keepclassmembers enum dev.converge.**, org.java_websocket.** { public static **[] values(); }

@@ -7,7 +7,7 @@ import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfigBuilder;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.node.testkit.NodeGroup;
+import dev.converge.node.testkit.internal.NodeGroup;
 import dev.converge.pekko.EntityType;
 import java.io.IOException;
 import java.io.UncheckedIOException;

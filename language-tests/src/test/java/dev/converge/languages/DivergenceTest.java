@@ -12,7 +12,7 @@ import dev.converge.languages.scala.WithMap;
 import dev.converge.node.testkit.ClusterTestKit;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.StateCodec;
-import dev.converge.pekko.StoredStates;
+import dev.converge.entity.internal.StoredStates;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiFunction;

@@ -14,7 +14,7 @@ import dev.converge.node.entity.HostedType;
 import dev.converge.node.testkit.ClusterTestKit;
 import dev.converge.pekko.EntityTestKit;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.StorableTypes;
+import dev.converge.entity.internal.StorableTypes;
 import org.junit.jupiter.api.Test;
 
 class RefusalsTest {

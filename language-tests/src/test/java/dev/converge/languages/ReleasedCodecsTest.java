@@ -2,7 +2,7 @@ package dev.converge.languages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.pekko.StoredStates;
+import dev.converge.entity.internal.StoredStates;
 import java.io.File;
 import java.net.URL;
 import java.net.URLClassLoader;

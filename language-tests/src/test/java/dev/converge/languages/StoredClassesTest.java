@@ -10,7 +10,7 @@ import dev.converge.node.testkit.ClusterTestKit;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.FinalFeed;
-import dev.converge.pekko.StorableTypes;
+import dev.converge.entity.internal.StorableTypes;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedGoneException;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package dev.converge.multinode;
 
-import dev.converge.multinode.wire.ChildSettings;
-import dev.converge.multinode.wire.FromChild;
-import dev.converge.multinode.wire.Lines;
-import dev.converge.multinode.wire.ToChild;
+import dev.converge.multinode.internal.wire.ChildSettings;
+import dev.converge.multinode.internal.wire.FromChild;
+import dev.converge.multinode.internal.wire.Lines;
+import dev.converge.multinode.internal.wire.ToChild;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One life of a child JVM, as its parent sees it. Thread-safe. */
 final class Child {
-  private static final String MAIN = "dev.converge.multinode.child.ChildMain";
+  private static final String MAIN = "dev.converge.multinode.internal.child.ChildMain";
   private static final long END_LIMIT_SECONDS = 20;
   private static final long LAST_WORDS_MILLIS = 2_000;
 

@@ -1,7 +1,7 @@
 package dev.converge.multinode;
 
-import dev.converge.multinode.child.Connect;
-import dev.converge.multinode.wire.ChildSettings;
+import dev.converge.multinode.internal.child.Connect;
+import dev.converge.multinode.internal.wire.ChildSettings;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.converge.multinode;
 
-import dev.converge.multinode.wire.ChildSettings;
-import dev.converge.multinode.wire.FromChild;
-import dev.converge.multinode.wire.Lines;
-import dev.converge.multinode.wire.ToChild;
+import dev.converge.multinode.internal.wire.ChildSettings;
+import dev.converge.multinode.internal.wire.FromChild;
+import dev.converge.multinode.internal.wire.Lines;
+import dev.converge.multinode.internal.wire.ToChild;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

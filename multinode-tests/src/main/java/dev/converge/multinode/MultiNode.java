@@ -1,6 +1,6 @@
 package dev.converge.multinode;
 
-import dev.converge.multinode.wire.ToChild;
+import dev.converge.multinode.internal.wire.ToChild;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;

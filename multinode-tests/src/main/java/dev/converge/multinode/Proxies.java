@@ -1,8 +1,8 @@
 package dev.converge.multinode;
 
-import dev.converge.multinode.proxy.LinkProxy;
-import dev.converge.multinode.proxy.Way;
-import dev.converge.multinode.wire.ChildSettings.Ports;
+import dev.converge.multinode.internal.proxy.LinkProxy;
+import dev.converge.multinode.internal.proxy.Way;
+import dev.converge.multinode.internal.wire.ChildSettings.Ports;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

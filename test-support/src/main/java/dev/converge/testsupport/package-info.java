@@ -1,4 +1,8 @@
-/** Conditions under which the tests of other modules run. Not released. */
+/**
+ * Conditions under which the tests of other modules run. Not released.
+ *
+ * <p>This package is internal.
+ */
 @NullMarked
 package dev.converge.testsupport;
 

@@ -1,4 +1,8 @@
-/** Pekko's coordination API on a Converge cluster. The application provides Pekko. */
+/**
+ * Pekko's coordination API on a Converge cluster. The application provides Pekko.
+ *
+ * <p>This package is part of the API.
+ */
 @NullMarked
 package dev.converge.client.pekko;
 

@@ -1,18 +1,20 @@
 package dev.converge.node;
 
+import dev.converge.node.wiring.NodeSetup;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeSettings;
-import dev.converge.node.config.PartitionSettings;
-import dev.converge.node.config.RegionSettings;
-import dev.converge.node.config.RetirementSettings;
+import dev.converge.node.config.internal.NodeSettings;
+import dev.converge.node.config.internal.PartitionSettings;
+import dev.converge.node.config.internal.RegionSettings;
+import dev.converge.node.config.internal.RetirementSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.entity.ActorLink;
-import dev.converge.pekko.replication.MachineClock;
+import dev.converge.replica.entity.ActorLink;
+import dev.converge.replica.clock.MachineClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

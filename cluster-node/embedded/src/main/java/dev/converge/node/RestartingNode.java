@@ -1,13 +1,15 @@
 package dev.converge.node;
 
+import dev.converge.node.wiring.NodeSetup;
+
 import com.typesafe.config.Config;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.RunningNode;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.node.store.binding.EntitiesBinding;
-import dev.converge.pekko.logging.Loggers;
-import dev.converge.pekko.replication.MachineClock;
-import dev.converge.pekko.threads.Daemon;
+import dev.converge.node.store.internal.binding.EntitiesBinding;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.clock.MachineClock;
+import dev.converge.replica.threads.Daemon;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

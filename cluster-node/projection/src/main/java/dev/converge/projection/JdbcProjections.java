@@ -3,7 +3,7 @@ package dev.converge.projection;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.pekko.EntityKey;
-import dev.converge.pekko.threads.ScalaStages;
+import dev.converge.replica.threads.ScalaStages;
 import dev.converge.projection.FencedSource.Batch;
 import java.sql.Connection;
 import java.util.Map;

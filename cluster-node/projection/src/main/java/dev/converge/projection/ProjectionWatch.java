@@ -1,8 +1,8 @@
 package dev.converge.projection;
 
 import dev.converge.pekko.EntityKey;
-import dev.converge.pekko.FeedReaders;
-import dev.converge.pekko.threads.Scheduler;
+import dev.converge.replica.feed.FeedReaders;
+import dev.converge.replica.threads.Scheduler;
 import dev.converge.projection.FencedSource.Batch;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.projection.HandlerRecoveryStrategy;

@@ -1,11 +1,13 @@
 package dev.converge.node;
 
+import dev.converge.node.wiring.LocalPartitions;
+
 import static dev.converge.node.testing.Requests.HTTP;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.entity.CounterType;
+import dev.converge.entity.internal.builtin.CounterType;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.EntityRef;
 import java.math.BigInteger;
@@ -17,22 +19,22 @@ import java.time.Duration;
 import java.util.stream.IntStream;
 
 /** A node with one counter in each of its partitions. */
-record CountingNode(NodeConfig config, ConvergeNode node) implements AutoCloseable {
-  static final Duration LIMIT = Duration.ofSeconds(60);
+public record CountingNode(NodeConfig config, ConvergeNode node) implements AutoCloseable {
+  public static final Duration LIMIT = Duration.ofSeconds(60);
 
-  static CountingNode start(NodeConfig config, int partitions) throws StartupException {
+  public static CountingNode start(NodeConfig config, int partitions) throws StartupException {
     return new CountingNode(
         config,
         ConvergeNode.start(
             config, ConfigFactory.parseString("converge.partitions.count = " + partitions)));
   }
 
-  LocalPartitions partitions() {
+  public LocalPartitions partitions() {
     return node.partitions();
   }
 
   /** Returns the id of a partition's counter. */
-  String idIn(int partition) {
+  public String idIn(int partition) {
     return IntStream.range(0, 1_000)
         .mapToObj(number -> "c" + number)
         .filter(id -> partitions().layout().partitionOf(id) == partition)
@@ -45,7 +47,7 @@ record CountingNode(NodeConfig config, ConvergeNode node) implements AutoCloseab
   }
 
   /** Waits until a partition accepts writes, and increments its counter. */
-  void increment(int partition) {
+  public void increment(int partition) {
     await()
         .atMost(LIMIT)
         .pollDelay(Duration.ZERO)
@@ -59,11 +61,11 @@ record CountingNode(NodeConfig config, ConvergeNode node) implements AutoCloseab
     counter(partition).run(new CounterType.Add(BigInteger.ONE)).toCompletableFuture().join();
   }
 
-  int value(int partition) {
+  public int value(int partition) {
     return counter(partition).get().toCompletableFuture().join().state().intValueExact();
   }
 
-  HttpResponse<String> get(String path) {
+  public HttpResponse<String> get(String path) {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://" + config.http() + path)).timeout(LIMIT).build();
     return HTTP.sendAsync(request, BodyHandlers.ofString()).join();

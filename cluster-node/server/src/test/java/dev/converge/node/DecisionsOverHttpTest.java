@@ -14,7 +14,7 @@ import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.json.Json;
 import dev.converge.node.testing.Requests;
 import dev.converge.node.testing.Waits;
-import dev.converge.node.testkit.NodeGroup;
+import dev.converge.node.testkit.internal.NodeGroup;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeType;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.index.IndexPage;
 import dev.converge.node.index.IndexQuery;
-import dev.converge.node.index.IndexService;
+import dev.converge.node.index.internal.IndexService;
 import dev.converge.node.index.IndexStatus;
 import dev.converge.node.testing.NodeFixture;
 import dev.converge.pekko.EntityType;

@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.Verdict.Is;
-import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.node.TestDevices.Language;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.device.ThinLink;

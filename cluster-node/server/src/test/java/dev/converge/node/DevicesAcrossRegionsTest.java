@@ -16,7 +16,7 @@ import dev.converge.node.backup.BackupContents;
 import dev.converge.node.cli.local.LocalBroker;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
-import dev.converge.node.config.RegionSettings;
+import dev.converge.node.config.internal.RegionSettings;
 import dev.converge.node.features.OfflineRestore;
 import dev.converge.node.json.Json;
 import dev.converge.node.region.TestRegion;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.Verdict.Is;
-import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.node.region.TestRegion;
 import dev.converge.pekko.SessionToken;
 import java.nio.file.Path;

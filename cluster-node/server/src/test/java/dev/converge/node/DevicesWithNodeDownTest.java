@@ -7,11 +7,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.Verdict.Is;
-import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.node.TestDevices.Language;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.region.TestRegion;
-import dev.converge.pekko.Partition;
+import dev.converge.replica.Partition;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;

@@ -13,7 +13,7 @@ import dev.converge.node.store.Consistency;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.StoreType;
 import dev.converge.node.testing.Loopback;
-import dev.converge.node.testkit.NodeGroup;
+import dev.converge.node.testkit.internal.NodeGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

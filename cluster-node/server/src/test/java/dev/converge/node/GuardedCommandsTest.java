@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.ReactingShop.Confirm;
 import dev.converge.node.ReactingShop.Place;
 import dev.converge.node.ReactingShop.Step;
-import dev.converge.node.entity.GuardedType;
+import dev.converge.node.types.GuardedType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;

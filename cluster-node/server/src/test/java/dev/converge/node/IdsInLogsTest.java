@@ -5,7 +5,7 @@ import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.testing.NodeFixture;
-import dev.converge.pekko.logging.Loggers;
+import dev.converge.replica.logging.Loggers;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,7 @@ class IdsInLogsTest {
   @Tag("integration")
   void theErasureOfAnEntityLogsItsIdWithEscapes(@TempDir Path folder) throws Exception {
     NODE.start(folder.resolve("node"));
-    LogCapture.logger("dev.converge.pekko.journal.Eraser")
+    LogCapture.logger("dev.converge.replica.journal.Eraser")
         .setLevel(ch.qos.logback.classic.Level.INFO);
     String path = "/v1/entities/counter/a%0AERROR%20forged%1B%5B0m";
     NODE.post(path, json("{'command':'increment'}")).expect(200);

@@ -1,5 +1,7 @@
 package dev.converge.node;
 
+import dev.converge.node.wiring.LocalPartitions;
+
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -10,10 +10,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.LoggerFactory;
 
 /** Everything that this JVM logs until it is closed, with stack traces. */
-final class LogCapture extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+public final class LogCapture extends AppenderBase<ILoggingEvent> implements AutoCloseable {
   private final Queue<String> lines = new ConcurrentLinkedQueue<>();
 
-  LogCapture() {
+  public LogCapture() {
     start();
     logger(org.slf4j.Logger.ROOT_LOGGER_NAME).addAppender(this);
   }
@@ -33,7 +33,7 @@ final class LogCapture extends AppenderBase<ILoggingEvent> implements AutoClosea
                 : ThrowableProxyUtil.asString(event.getThrowableProxy())));
   }
 
-  List<String> containing(String text) {
+  public List<String> containing(String text) {
     return lines.stream().filter(line -> line.contains(text)).toList();
   }
 

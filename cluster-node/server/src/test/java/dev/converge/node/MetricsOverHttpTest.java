@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.metrics.PrometheusText;
 import dev.converge.node.testing.Requests;
-import dev.converge.node.testkit.NodeGroup;
+import dev.converge.node.testkit.internal.NodeGroup;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Map;

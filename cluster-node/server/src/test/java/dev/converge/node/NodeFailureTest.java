@@ -8,7 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.testing.Requests;
-import dev.converge.node.testkit.NodeGroup;
+import dev.converge.node.testkit.internal.NodeGroup;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;

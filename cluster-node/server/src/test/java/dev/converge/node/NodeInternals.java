@@ -1,6 +1,6 @@
 package dev.converge.node;
 
-import dev.converge.pekko.Partitions;
+import dev.converge.replica.Partitions;
 
 /** The parts of a node that tests in other packages inspect. */
 public final class NodeInternals {

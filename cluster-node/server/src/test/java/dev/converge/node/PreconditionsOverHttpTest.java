@@ -3,7 +3,7 @@ package dev.converge.node;
 import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.node.entity.CounterType;
+import dev.converge.entity.internal.builtin.CounterType;
 import dev.converge.node.testing.NodeFixture;
 import dev.converge.node.testing.Requests;
 import java.net.http.HttpResponse;

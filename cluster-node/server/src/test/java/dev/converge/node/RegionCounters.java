@@ -3,7 +3,7 @@ package dev.converge.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.converge.node.entity.CounterType;
+import dev.converge.entity.internal.builtin.CounterType;
 import dev.converge.node.region.TestRegion;
 import dev.converge.pekko.EntityRef;
 import java.math.BigInteger;

@@ -17,7 +17,7 @@ import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
 import dev.converge.node.security.jwt.Issuer;
-import dev.converge.node.store.bucket.Buckets;
+import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.pekko.SessionToken;
 import java.net.URI;
 import java.net.http.HttpRequest;

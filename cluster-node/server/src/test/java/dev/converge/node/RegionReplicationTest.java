@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
-import dev.converge.node.entity.CounterType;
+import dev.converge.entity.internal.builtin.CounterType;
 import dev.converge.node.members.ClusterView;
 import dev.converge.node.members.ClusterView.MemberView;
 import dev.converge.node.region.TestRegion;

@@ -1,5 +1,7 @@
 package dev.converge.node;
 
+import dev.converge.node.wiring.NodeSetup;
+
 import static dev.converge.node.RuledNode.LIMIT;
 import static dev.converge.node.RuledNode.OPERATOR;
 import static dev.converge.node.ServedRegions.ALARM;
@@ -16,11 +18,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
-import dev.converge.crdt.platform.Sha256;
+import dev.converge.crdt.internal.Sha256;
 import dev.converge.node.backup.BackupReader;
 import dev.converge.node.config.ConfigLoader;
-import dev.converge.node.entity.DocumentPolicy;
-import dev.converge.node.entity.DocumentType;
+import dev.converge.entity.internal.builtin.DocumentPolicy;
+import dev.converge.entity.internal.builtin.DocumentType;
 import dev.converge.node.files.DirectoryStore;
 import dev.converge.node.files.FileKey;
 import dev.converge.node.index.IndexQuery;
@@ -31,7 +33,7 @@ import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.EntityType;
 import dev.converge.projection.query.ConvergeReadJournal;
 import dev.converge.telemetry.Reading;
-import dev.converge.telemetry.Segment;
+import dev.converge.entity.internal.telemetry.Segment;
 import dev.converge.telemetry.TelemetryType;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.region.TestRegion;
 import dev.converge.node.testing.Requests;
-import dev.converge.pekko.membership.Handover;
+import dev.converge.replica.membership.suspension.Handover;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.util.List;

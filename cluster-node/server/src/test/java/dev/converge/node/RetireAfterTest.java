@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.DatabaseConfig;
-import dev.converge.node.config.RetirementSettings;
+import dev.converge.node.config.internal.RetirementSettings;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.TestClock;
 import dev.converge.node.testing.Requests;

@@ -2,7 +2,7 @@ package dev.converge.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.edge.client.view.EngineView;
+import dev.converge.edge.client.internal.view.EngineView;
 import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Resolvers;
@@ -10,7 +10,7 @@ import dev.converge.engine.fold.EventContext;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Json;
-import dev.converge.node.testkit.NodeGroup;
+import dev.converge.node.testkit.internal.NodeGroup;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityTestKit;
 import dev.converge.pekko.EntityType;

@@ -10,7 +10,7 @@ import com.typesafe.config.ConfigUtil;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.QueueStatistics;
-import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.node.region.TestRegion;
 import dev.converge.node.security.access.Principal;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
-import dev.converge.node.entity.CounterType;
+import dev.converge.entity.internal.builtin.CounterType;
 import dev.converge.node.region.TestPostgres;
 import dev.converge.node.region.TestRegion;
 import dev.converge.node.security.access.Principal;

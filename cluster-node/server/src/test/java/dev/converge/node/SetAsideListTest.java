@@ -11,7 +11,7 @@ import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
-import dev.converge.pekko.wire.CborRecords;
+import dev.converge.replica.wire.CborRecords;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.node.json.Json;
 import java.io.InputStream;
 import java.net.URLEncoder;

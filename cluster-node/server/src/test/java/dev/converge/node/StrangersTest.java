@@ -9,7 +9,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.NodeConfig.Peer;
-import dev.converge.node.config.NodeSettings;
+import dev.converge.node.config.internal.NodeSettings;
 import dev.converge.node.json.Json;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.security.CaCertificates;

@@ -13,7 +13,7 @@ import dev.converge.node.lifecycle.TestClock;
 import dev.converge.node.region.TestPostgres;
 import dev.converge.node.testing.Requests.Response;
 import dev.converge.pekko.Effect;
-import dev.converge.pekko.membership.Handover;
+import dev.converge.replica.membership.suspension.Handover;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;

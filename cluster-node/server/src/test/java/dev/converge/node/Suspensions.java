@@ -2,8 +2,8 @@ package dev.converge.node;
 
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.testing.Waits;
-import dev.converge.pekko.Partition;
-import dev.converge.pekko.membership.Replicas;
+import dev.converge.replica.Partition;
+import dev.converge.replica.membership.Replicas;
 import java.util.Collection;
 
 /** Waits until {@code converge.replicas.suspend-after} is in effect. */

@@ -3,11 +3,11 @@ package dev.converge.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.metrics.PrometheusText;
-import dev.converge.node.testkit.NodeGroup;
+import dev.converge.node.testkit.internal.NodeGroup;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

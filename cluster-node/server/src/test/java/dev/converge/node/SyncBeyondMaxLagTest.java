@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
-import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.internal.WriteItem;
 import java.nio.file.Path;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;

@@ -7,7 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.members.ClusterView.MemberView;
 import dev.converge.node.testing.Requests;
-import dev.converge.node.testkit.NodeGroup;
+import dev.converge.node.testkit.internal.NodeGroup;
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;

@@ -1,8 +1,8 @@
 package dev.converge.sharding;
 
-import dev.converge.pekko.postgres.Connector;
-import dev.converge.pekko.postgres.PlainSource;
-import dev.converge.pekko.postgres.SessionLimits;
+import dev.converge.replica.postgres.Connector;
+import dev.converge.replica.postgres.PlainSource;
+import dev.converge.replica.postgres.SessionLimits;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The connections of Slick's pool for persistent actors, which creates this class by name and calls
  * its setters. Thread-safe.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public final class ActorConnections extends PlainSource {
   static final int SIZE = 4;

@@ -3,12 +3,12 @@ package dev.converge.sharding;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.pekko.PartitionUnavailableException;
-import dev.converge.pekko.region.CallException;
-import dev.converge.pekko.region.Region;
-import dev.converge.pekko.region.Region.Delivery;
-import dev.converge.pekko.region.Region.Request;
-import dev.converge.pekko.threads.Backoff;
-import dev.converge.pekko.threads.Scheduler;
+import dev.converge.replica.remote.CallException;
+import dev.converge.replica.remote.Region;
+import dev.converge.replica.remote.Region.Delivery;
+import dev.converge.replica.remote.Region.Request;
+import dev.converge.replica.threads.Backoff;
+import dev.converge.replica.threads.Scheduler;
 import dev.converge.sharding.Message.Outcome;
 import dev.converge.sharding.Services.Result;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.converge.sharding;
 
 import dev.converge.node.region.Leases;
-import dev.converge.pekko.threads.Daemon;
+import dev.converge.replica.threads.Daemon;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package dev.converge.sharding;
 
-import dev.converge.pekko.region.Region.WorkerState;
+import dev.converge.replica.remote.Region.WorkerState;
 import dev.converge.sharding.Message.Reported;
 import java.util.ArrayList;
 import java.util.Comparator;

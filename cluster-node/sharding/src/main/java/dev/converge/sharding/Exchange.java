@@ -1,9 +1,9 @@
 package dev.converge.sharding;
 
-import dev.converge.pekko.region.Region.Delivery;
-import dev.converge.pekko.region.Region.Request;
-import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.threads.Scheduler;
+import dev.converge.replica.remote.Region.Delivery;
+import dev.converge.replica.remote.Region.Request;
+import dev.converge.replica.threads.Failures;
+import dev.converge.replica.threads.Scheduler;
 import dev.converge.sharding.Message.Batch;
 import dev.converge.sharding.Message.Call;
 import dev.converge.sharding.Message.Locate;

@@ -3,7 +3,7 @@ package dev.converge.sharding;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
-import dev.converge.pekko.remote.Wire;
+import dev.converge.replica.remote.Wire;
 import dev.converge.sharding.Message.Batch;
 import dev.converge.sharding.Message.Call;
 import dev.converge.sharding.Message.Outcome;

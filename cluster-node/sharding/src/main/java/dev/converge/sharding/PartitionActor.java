@@ -1,7 +1,7 @@
 package dev.converge.sharding;
 
 import com.typesafe.config.Config;
-import dev.converge.pekko.threads.Scheduler;
+import dev.converge.replica.threads.Scheduler;
 import dev.converge.sharding.Message.Locate;
 import dev.converge.sharding.Message.Located;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package dev.converge.sharding;
 
-import dev.converge.pekko.region.Region;
-import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.threads.ScalaStages;
+import dev.converge.replica.remote.Region;
+import dev.converge.replica.threads.Failures;
+import dev.converge.replica.threads.ScalaStages;
 import dev.converge.sharding.Message.Payload;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

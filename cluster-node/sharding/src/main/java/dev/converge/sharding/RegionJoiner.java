@@ -1,13 +1,13 @@
 package dev.converge.sharding;
 
-import dev.converge.node.config.TimeFactor;
+import dev.converge.node.config.internal.TimeFactor;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.LeaseTable;
 import dev.converge.node.region.Leases;
 import dev.converge.node.region.RegionProvider;
-import dev.converge.pekko.logging.Loggers;
-import dev.converge.pekko.threads.Scheduler;
-import dev.converge.pekko.threads.ThreadScheduler;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.threads.Scheduler;
+import dev.converge.replica.threads.ThreadScheduler;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;

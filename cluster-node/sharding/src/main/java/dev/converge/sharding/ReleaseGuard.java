@@ -1,7 +1,7 @@
 package dev.converge.sharding;
 
-import dev.converge.pekko.logging.Loggers;
-import dev.converge.pekko.remote.WorkerProbes;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.remote.WorkerProbes;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorSystem;

@@ -1,6 +1,6 @@
 package dev.converge.sharding;
 
-import dev.converge.node.config.TimeFactor;
+import dev.converge.node.config.internal.TimeFactor;
 import java.time.Duration;
 import java.util.List;
 

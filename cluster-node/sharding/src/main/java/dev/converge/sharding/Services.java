@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.node.region.Hosting;
 import dev.converge.pekko.PartitionUnavailableException;
-import dev.converge.pekko.logging.Loggers;
-import dev.converge.pekko.region.Region;
-import dev.converge.pekko.region.Region.Handler;
-import dev.converge.pekko.region.Region.Hold;
-import dev.converge.pekko.region.Region.Request;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.remote.Region;
+import dev.converge.replica.remote.Region.Handler;
+import dev.converge.replica.remote.Region.Hold;
+import dev.converge.replica.remote.Region.Request;
+import dev.converge.replica.threads.Failures;
 import dev.converge.sharding.Message.Outcome;
 import java.time.Duration;
 import java.util.Collections;

@@ -2,9 +2,9 @@ package dev.converge.sharding;
 
 import dev.converge.node.region.LeaseTable;
 import dev.converge.node.region.ServerConnection;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.Servers;
-import dev.converge.pekko.logging.Loggers;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.Servers;
+import dev.converge.replica.logging.Loggers;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -1,8 +1,8 @@
 package dev.converge.sharding;
 
 import dev.converge.node.region.RegionMember;
-import dev.converge.pekko.logging.Loggers;
-import dev.converge.pekko.threads.ScalaStages;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.threads.ScalaStages;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

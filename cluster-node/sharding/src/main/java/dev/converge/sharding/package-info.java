@@ -1,4 +1,8 @@
-/** Regions on Pekko Cluster Sharding: membership, placement, leases and calls between workers. */
+/**
+ * Regions on Pekko Cluster Sharding: membership, placement, leases and calls between workers.
+ *
+ * <p>This package is internal.
+ */
 @NullMarked
 package dev.converge.sharding;
 

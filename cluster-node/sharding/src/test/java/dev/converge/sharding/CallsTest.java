@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.pekko.PartitionUnavailableException;
-import dev.converge.pekko.region.CallException;
-import dev.converge.pekko.region.Region.Delivery;
-import dev.converge.pekko.threads.Scheduler;
+import dev.converge.replica.remote.CallException;
+import dev.converge.replica.remote.Region.Delivery;
+import dev.converge.replica.threads.Scheduler;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

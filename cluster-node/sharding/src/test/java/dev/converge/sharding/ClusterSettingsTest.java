@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.config.TimeFactor;
+import dev.converge.node.config.internal.TimeFactor;
 import dev.converge.node.region.RegionMember;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package dev.converge.sharding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.replica.remote.Region.Delivery;
 import dev.converge.sharding.Message.Outcome;
 import dev.converge.sharding.Services.Result;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.converge.sharding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.converge.pekko.remote.WorkerProbes;
+import dev.converge.replica.remote.WorkerProbes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.converge.sharding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.node.config.TimeFactor;
+import dev.converge.node.config.internal.TimeFactor;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package dev.converge.sharding;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.config.TimeFactor;
-import dev.converge.pekko.threads.Scheduler;
+import dev.converge.node.config.internal.TimeFactor;
+import dev.converge.replica.threads.Scheduler;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.BootstrapSetup;

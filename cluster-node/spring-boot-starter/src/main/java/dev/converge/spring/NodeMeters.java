@@ -1,7 +1,7 @@
 package dev.converge.spring;
 
-import dev.converge.pekko.logging.Loggers;
-import dev.converge.pekko.threads.ThreadScheduler;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.threads.ThreadScheduler;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;

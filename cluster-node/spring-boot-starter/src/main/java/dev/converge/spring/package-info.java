@@ -1,4 +1,8 @@
-/** Spring Boot auto-configuration for an embedded Converge node. */
+/**
+ * Spring Boot auto-configuration for an embedded Converge node.
+ *
+ * <p>This package is part of the API.
+ */
 @NullMarked
 package dev.converge.spring;
 

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.FreePorts;
-import dev.converge.node.entity.CounterType;
+import dev.converge.entity.internal.builtin.CounterType;
 import dev.converge.node.store.DistributedData;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;

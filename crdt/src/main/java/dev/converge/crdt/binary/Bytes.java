@@ -1,7 +1,7 @@
 package dev.converge.crdt.binary;
 
-import dev.converge.crdt.platform.ByteArrays;
-import dev.converge.crdt.platform.Hex;
+import dev.converge.crdt.internal.ByteArrays;
+import dev.converge.crdt.internal.Hex;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

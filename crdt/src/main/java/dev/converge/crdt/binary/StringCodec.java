@@ -1,6 +1,6 @@
 package dev.converge.crdt.binary;
 
-import dev.converge.crdt.platform.ByteArrays;
+import dev.converge.crdt.internal.ByteArrays;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -6,6 +6,8 @@
  * dev.converge.crdt.binary.BinaryReader}. For any invalid input, a decoder throws a {@link
  * dev.converge.crdt.binary.DecodingException} and stays within its {@link
  * dev.converge.crdt.binary.DecodingLimits}. The format is specified in {@code crdt/FORMATS.md}.
+ *
+ * <p>This package is part of the API.
  */
 @NullMarked
 package dev.converge.crdt.binary;

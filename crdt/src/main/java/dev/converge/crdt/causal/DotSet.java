@@ -1,6 +1,6 @@
 package dev.converge.crdt.causal;
 
-import static dev.converge.crdt.platform.Backports.listOf;
+import static dev.converge.crdt.internal.Backports.listOf;
 
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;

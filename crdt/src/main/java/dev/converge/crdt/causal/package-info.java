@@ -8,6 +8,8 @@
  * codec, encode {@link dev.converge.crdt.causal.Causal#store} and {@link
  * dev.converge.crdt.causal.Causal#context}, and rebuild the value with {@link
  * dev.converge.crdt.causal.CausalType#restore}.
+ *
+ * <p>This package is part of the API.
  */
 @NullMarked
 package dev.converge.crdt.causal;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import dev.converge.crdt.binary.Bytes;
-import dev.converge.crdt.platform.Hex;
+import dev.converge.crdt.internal.Hex;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.UUID;

@@ -6,6 +6,8 @@
  * path. Use {@link dev.converge.crdt.json.CrdtJson}, or register {@link
  * dev.converge.crdt.json.CrdtModule} with your own {@code ObjectMapper}. The format is specified in
  * {@code crdt/FORMATS.md}.
+ *
+ * <p>This package is part of the API.
  */
 @NullMarked
 package dev.converge.crdt.json;

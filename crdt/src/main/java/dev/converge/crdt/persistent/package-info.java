@@ -5,6 +5,8 @@
  * <p>Unlike general-purpose libraries, these collections have a minimal API and a canonical
  * structure: equal contents have equal shapes, so comparisons and merges skip all shared parts (see
  * {@link dev.converge.crdt.persistent.PersistentMap#forEachDifference}).
+ *
+ * <p>This package is part of the API.
  */
 @NullMarked
 package dev.converge.crdt.persistent;

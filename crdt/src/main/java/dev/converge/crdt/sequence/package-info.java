@@ -6,6 +6,8 @@
  * and records the two neighbours between which it was inserted. The FugueMax algorithm derives the
  * order from these sets, so merging is a set union; the position tree and the id index exist only
  * for speed. {@link dev.converge.crdt.sequence.SequenceParts} exposes the state to codecs.
+ *
+ * <p>This package is part of the API.
  */
 @NullMarked
 package dev.converge.crdt.sequence;

@@ -2,12 +2,12 @@ package dev.converge.examples.edgefleet;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.converge.edge.client.core.Input;
-import dev.converge.edge.protocol.Capabilities;
-import dev.converge.edge.protocol.Compression;
+import dev.converge.edge.client.internal.core.Input;
+import dev.converge.edge.protocol.internal.Capabilities;
+import dev.converge.edge.protocol.internal.Compression;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.FrameCodec;
-import dev.converge.edge.protocol.Limits;
+import dev.converge.edge.protocol.internal.FrameCodec;
+import dev.converge.edge.protocol.internal.Limits;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;

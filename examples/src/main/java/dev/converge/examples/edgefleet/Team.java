@@ -2,8 +2,8 @@ package dev.converge.examples.edgefleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.EntityName;
-import dev.converge.edge.client.core.EntityRange;
-import dev.converge.edge.client.core.Input;
+import dev.converge.edge.client.internal.core.EntityRange;
+import dev.converge.edge.client.internal.core.Input;
 import dev.converge.node.json.Json;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package dev.converge.examples.edgetelemetry;
 
-import dev.converge.pekko.threads.Daemon;
+import dev.converge.replica.threads.Daemon;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -3,7 +3,7 @@ package dev.converge.examples.feedtomqtt;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.client.ConvergeClient;
-import dev.converge.edge.mqtt.Broker;
+import dev.converge.edge.internal.mqtt.Broker;
 import dev.converge.node.json.Json;
 import java.io.PrintWriter;
 import java.time.Duration;

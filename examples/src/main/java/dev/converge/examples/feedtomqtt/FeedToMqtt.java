@@ -1,8 +1,8 @@
 package dev.converge.examples.feedtomqtt;
 
 import dev.converge.client.ConvergeClient;
-import dev.converge.edge.mqtt.Broker;
-import dev.converge.edge.mqtt.BrokerClients;
+import dev.converge.edge.internal.mqtt.Broker;
+import dev.converge.edge.internal.mqtt.BrokerClients;
 import dev.converge.examples.NodesInJvm;
 import dev.converge.node.cli.ExampleMain;
 import dev.converge.node.cli.local.LocalBroker;

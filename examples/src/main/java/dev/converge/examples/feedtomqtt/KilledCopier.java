@@ -2,7 +2,7 @@ package dev.converge.examples.feedtomqtt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.client.ConvergeClient;
-import dev.converge.edge.mqtt.Broker;
+import dev.converge.edge.internal.mqtt.Broker;
 import dev.converge.examples.Await;
 import dev.converge.node.cli.Main;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.converge.multinode.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.pekko.threads.Daemon;
+import dev.converge.replica.threads.Daemon;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

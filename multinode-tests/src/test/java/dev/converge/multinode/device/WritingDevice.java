@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.core.Settings;
-import dev.converge.edge.mqtt.Broker;
+import dev.converge.edge.internal.mqtt.Broker;
 import java.io.File;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

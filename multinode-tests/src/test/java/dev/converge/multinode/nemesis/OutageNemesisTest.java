@@ -10,7 +10,7 @@ import dev.converge.multinode.MultiNode;
 import dev.converge.multinode.history.Anomaly;
 import dev.converge.multinode.nemesis.Outages.Scenario;
 import dev.converge.multinode.suite.ConvergeTestNode;
-import dev.converge.node.config.RetirementSettings;
+import dev.converge.node.config.internal.RetirementSettings;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -8,7 +8,7 @@ import dev.converge.multinode.postgres.Postgres;
 import dev.converge.multinode.suite.JsonHttp;
 import dev.converge.multinode.suite.WorkerTestNode;
 import dev.converge.node.cli.local.FreePorts;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.partition.PartitionLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -23,17 +23,17 @@ import javax.tools.ToolProvider;
 enum PlantedFault {
   /** A late event is put on top of the state, in place of a fold from its place on. */
   SKIP_REFOLD(
-      "replicated-es/engine/src/main/java/dev/converge/engine/fold/Tail.java",
+      "replicated-es/engine/src/main/java/dev/converge/engine/internal/fold/Tail.java",
       "if (commutes && settled >= 0",
       "if (settled >= 0"),
   /** A node hands on nobody's log but its own. */
   SKIP_RELAY(
-      "replicated-es/pekko/src/main/java/dev/converge/pekko/peer/LogServer.java",
+      "replicated-es/runtime/src/main/java/dev/converge/replica/peer/LogServer.java",
       "if (!peer.serves) {",
       "if (peer.name.isEmpty()) {"),
   /** A write is acknowledged as soon as it is queued, and commits are slow. */
   ACKNOWLEDGE_BEFORE_COMMIT(
-      "replicated-es/pekko/src/main/java/dev/converge/pekko/journal/CommitQueue.java",
+      "replicated-es/runtime/src/main/java/dev/converge/replica/journal/CommitQueue.java",
       "void submit(Job job) {",
       "void submit(Job job) { if (job instanceof Write write) { write.done().complete(null); }",
       "return new Part(this, jobs, bytes);",

@@ -9,7 +9,7 @@ import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.partition.PartitionLayout;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.multinode.suite.JsonHttp;
 import dev.converge.node.RestartingNode;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.Servers;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.Servers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -3,7 +3,7 @@ package dev.converge.multinode.release;
 import static dev.converge.multinode.release.Features.path;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.node.testkit.NodeGroup;
+import dev.converge.node.testkit.internal.NodeGroup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,12 +1,12 @@
 package dev.converge.multinode.release;
 
 import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.engine.frontier.Retention;
-import dev.converge.pekko.ReplicaHome;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.journal.history.CompactionReport;
-import dev.converge.pekko.journal.history.JournalArchive;
+import dev.converge.engine.internal.frontier.Retention;
+import dev.converge.replica.lifecycle.ReplicaHome;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.JournalDatabase;
+import dev.converge.replica.journal.history.CompactionReport;
+import dev.converge.replica.journal.history.JournalArchive;
 import java.nio.file.Path;
 
 /**

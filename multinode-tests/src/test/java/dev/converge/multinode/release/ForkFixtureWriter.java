@@ -3,7 +3,7 @@ package dev.converge.multinode.release;
 import static dev.converge.multinode.release.Features.path;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.node.testkit.NodeGroup;
+import dev.converge.node.testkit.internal.NodeGroup;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

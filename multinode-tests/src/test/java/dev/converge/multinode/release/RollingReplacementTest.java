@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.client.ConvergeClient;
 import dev.converge.multinode.suite.JsonHttp;
 import dev.converge.node.RestartingNode;
-import dev.converge.node.testkit.NodeGroup;
+import dev.converge.node.testkit.internal.NodeGroup;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.converge.multinode.release;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.converge.node.ConvergeNode;
-import dev.converge.pekko.region.Region;
+import dev.converge.replica.remote.Region;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

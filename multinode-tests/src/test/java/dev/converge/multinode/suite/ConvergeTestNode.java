@@ -9,7 +9,7 @@ import dev.converge.node.ConvergeNode;
 import dev.converge.node.RestartingNode;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
-import dev.converge.pekko.replication.MachineClock;
+import dev.converge.replica.clock.MachineClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.multinode.MultiNode;
 import dev.converge.multinode.MultiNodeTest;
-import dev.converge.pekko.membership.BootId;
+import dev.converge.replica.membership.loss.BootId;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -1,6 +1,6 @@
 package dev.converge.multinode.suite;
 
-import dev.converge.node.entity.CounterType.Added;
+import dev.converge.entity.internal.builtin.CounterType.Added;
 import dev.converge.projection.query.ConvergeReadJournal;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.Key;
-import dev.converge.node.store.ReplicatedStore;
-import dev.converge.node.store.StoreDatabase;
-import dev.converge.node.store.StoreLimits;
+import dev.converge.node.store.internal.ReplicatedStore;
+import dev.converge.node.store.internal.StoreDatabase;
+import dev.converge.node.store.internal.StoreLimits;
 import dev.converge.node.store.StoreType;
 import dev.converge.pekko.NodeClock;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.FencedException;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.FencedException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;

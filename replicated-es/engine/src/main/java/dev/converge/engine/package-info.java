@@ -4,7 +4,7 @@
  * are passed as arguments.
  *
  * <p>Most users need two classes: {@link dev.converge.engine.fold.EntityModel}, which defines the
- * semantics of events, and {@link dev.converge.engine.replica.EntityReplica}, which holds one
+ * semantics of events, and {@link dev.converge.engine.internal.replica.EntityReplica}, which holds one
  * entity on one replica. The packages, from the lowest layer up, are:
  *
  * <ul>
@@ -12,12 +12,14 @@
  *   <li>{@link dev.converge.engine.conflict}: conflict resolution.
  *   <li>{@link dev.converge.engine.fold}: computing state from events in the total order.
  *   <li>{@link dev.converge.engine.view}: building blocks for entity states.
- *   <li>{@link dev.converge.engine.causal}: causal delivery.
- *   <li>{@link dev.converge.engine.sync}: anti-entropy and batch validation.
- *   <li>{@link dev.converge.engine.replica}: the state machine that combines these layers.
- *   <li>{@link dev.converge.engine.frontier}: finality, stability and retention.
+ *   <li>{@link dev.converge.engine.internal.causal}: causal delivery.
+ *   <li>{@link dev.converge.engine.internal.sync}: anti-entropy and batch validation.
+ *   <li>{@link dev.converge.engine.internal.replica}: the state machine that combines these layers.
+ *   <li>{@link dev.converge.engine.internal.frontier}: finality, stability and retention.
  *   <li>{@link dev.converge.engine.testkit}: tools for testing custom entities.
  * </ul>
+ *
+ * <p>This package is internal.
  */
 @NullMarked
 package dev.converge.engine;

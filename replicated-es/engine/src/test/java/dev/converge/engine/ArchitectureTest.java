@@ -1,5 +1,6 @@
 package dev.converge.engine;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -71,6 +72,9 @@ class ArchitectureTest {
 
   @Test
   void packagesHaveNoCycles() {
-    slices().matching("dev.converge.engine.(*)..").should().beFreeOfCycles().check(ENGINE);
+    slices().matching("dev.converge.engine.(**)").should().beFreeOfCycles()
+        .ignoreDependency(resideInAPackage("..engine.fold"), resideInAPackage("..engine.internal.fold"))
+        .ignoreDependency(resideInAPackage("..engine.testkit"), resideInAPackage("..engine.testkit.internal"))
+        .check(ENGINE);
   }
 }

@@ -1,5 +1,8 @@
 package dev.converge.escrow;
 
+import dev.converge.crdt.internal.InternalApi;
+import dev.converge.entity.internal.escrow.Distribution;
+
 import dev.converge.engine.fold.EventContext;
 import dev.converge.escrow.EscrowCommand.Acquire;
 import dev.converge.escrow.EscrowCommand.Add;
@@ -14,8 +17,8 @@ import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.types.AuthorOnNode;
-import dev.converge.pekko.types.BuiltInEntity;
+import dev.converge.entity.internal.types.AuthorOnNode;
+import dev.converge.entity.internal.types.BuiltInEntity;
 import java.util.regex.Pattern;
 
 /**
@@ -67,8 +70,9 @@ public final class Escrow extends ReplicatedEntity<EscrowCommand, EscrowEvent, E
     return "device:" + name;
   }
 
-  /** Returns whether a string has the format of a holder. Not part of the API. */
-  public static boolean isHolder(String name) {
+  /** Returns whether a string has the format of a holder. */
+  @InternalApi
+public static boolean isHolder(String name) {
     return HOLDER.matcher(name).matches();
   }
 
@@ -76,8 +80,9 @@ public final class Escrow extends ReplicatedEntity<EscrowCommand, EscrowEvent, E
     return holder.startsWith(NODE);
   }
 
-  /** Returns whether a type is this one, and not a custom one of its name. Not part of the API. */
-  public static boolean is(EntityType<?, ?, ?> type) {
+  /** Returns whether a type is this one, and not a custom one of its name. */
+  @InternalApi
+public static boolean is(EntityType<?, ?, ?> type) {
     return type.events() == TYPE.events();
   }
 

@@ -36,7 +36,7 @@ public sealed interface EscrowCommand {
   record Reclaim(String holder) implements EscrowCommand {}
 
   /**
-   * Gives away what a node can spare. Not part of the API.
+   * Gives away what a node can spare.
    *
    * @param peers the nodes that it reaches, as holders
    * @param waiting the amounts of the node's own waiting commands that go first
@@ -46,7 +46,7 @@ public sealed interface EscrowCommand {
       implements EscrowCommand {}
 
   /**
-   * A command as a node runs it. Not part of the API.
+   * A command as a node runs it.
    *
    * @param node that node, as a holder
    * @param replica the name of the node's replica
@@ -64,7 +64,7 @@ public sealed interface EscrowCommand {
       implements EscrowCommand {}
 
   /**
-   * A command as a device previews it. Not part of the API.
+   * A command as a device previews it.
    *
    * @param device that device, as a holder
    * @param isNew false for a queued command, which counts whatever the share has become since

@@ -1,5 +1,7 @@
 package dev.converge.escrow;
 
+import dev.converge.crdt.internal.InternalApi;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -32,12 +34,13 @@ public record EscrowState(
           0, 0, new TreeMap<>(), new TreeMap<>(), new ArrayList<>(), new TreeMap<>(), 0);
 
   /**
-   * Units that a node must not spend before a packed time is final. Not part of the API.
+   * Units that a node must not spend before a packed time is final.
    *
    * <p>Until then, an earlier event may still arrive that gives the same units to another node,
    * such as a second execution of the same request.
    */
-  public record Lot(String node, long units, long time) {}
+  @InternalApi
+public record Lot(String node, long units, long time) {}
 
   /** Copies the collections. */
   public EscrowState {
@@ -63,7 +66,8 @@ public record EscrowState(
   }
 
   /** Returns the units that the nodes can sell together, after they have covered all debts. */
-  long free() {
+  @InternalApi
+public long free() {
     long free = 0;
     for (Map.Entry<String, Long> share : shares.entrySet()) {
       free += Escrow.isNode(share.getKey()) ? share.getValue() : Math.min(0, share.getValue());
@@ -72,7 +76,8 @@ public record EscrowState(
   }
 
   /** Returns the part of a share that is certain when a packed time is final. */
-  long spendable(String holder, long finalTime) {
+  @InternalApi
+public long spendable(String holder, long finalTime) {
     long units = share(holder);
     for (Lot lot : lots) {
       units -= lot.node().equals(holder) && lot.time() > finalTime ? lot.units() : 0;

@@ -1,5 +1,7 @@
 package dev.converge.pekko;
 
+import dev.converge.crdt.internal.InternalApi;
+
 /**
  * Thrown when a command is about to run after its {@linkplain RunOptions#notAfter deadline}.
  * Nothing was written, and this node will not apply the command later.
@@ -12,7 +14,8 @@ public final class CommandTooLateException extends RuntimeException {
     super("the command missed its deadline by " + millis + " ms", null, false, false);
   }
 
-  CommandTooLateException(String message) {
+  @InternalApi
+public CommandTooLateException(String message) {
     super(message, null, false, false);
   }
 }

@@ -1,5 +1,7 @@
 package dev.converge.pekko;
 
+import dev.converge.crdt.internal.InternalApi;
+
 import dev.converge.engine.event.OriginId;
 
 /**
@@ -20,7 +22,8 @@ public final class EarlierRequestMissingException extends RuntimeException {
         false);
   }
 
-  EarlierRequestMissingException(String message) {
+  @InternalApi
+public EarlierRequestMissingException(String message) {
     super(message, null, false, false);
   }
 }

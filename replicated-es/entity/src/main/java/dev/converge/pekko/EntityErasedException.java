@@ -1,5 +1,6 @@
 package dev.converge.pekko;
 
+import dev.converge.crdt.internal.InternalApi;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -54,10 +55,9 @@ public final class EntityErasedException extends RuntimeException {
 
   /**
    * Returns the exception that another worker has reported.
-   *
-   * <p>For Converge's own modules; not part of the API.
    */
-  public static EntityErasedException relayed(
+  @InternalApi
+public static EntityErasedException relayed(
       String message, @Nullable Erasure erasure, String node) {
     return new EntityErasedException(erasure, node, message);
   }

@@ -2,7 +2,7 @@ package dev.converge.pekko;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.crdt.platform.BeyondApi26;
+import dev.converge.crdt.internal.BeyondApi26;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.HistoryPage;

@@ -2,8 +2,8 @@ package dev.converge.pekko;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.crdt.platform.Backports;
-import dev.converge.pekko.types.EventRecord;
+import dev.converge.crdt.internal.Backports;
+import dev.converge.entity.internal.types.EventRecord;
 import java.nio.charset.StandardCharsets;
 
 /**

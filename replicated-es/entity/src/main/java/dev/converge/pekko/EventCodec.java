@@ -1,11 +1,11 @@
 package dev.converge.pekko;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import dev.converge.pekko.TypeCodecs.CborEventCodec;
-import dev.converge.pekko.codec.Cbor;
-import dev.converge.pekko.types.CodecSettings;
-import dev.converge.pekko.types.TypeGraph;
-import dev.converge.pekko.types.WireException;
+import dev.converge.entity.internal.TypeCodecs.CborEventCodec;
+import dev.converge.entity.internal.codec.Cbor;
+import dev.converge.entity.internal.types.CodecSettings;
+import dev.converge.entity.internal.types.TypeGraph;
+import dev.converge.entity.internal.types.WireException;
 import java.util.function.Consumer;
 
 /**

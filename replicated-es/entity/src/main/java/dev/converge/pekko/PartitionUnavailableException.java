@@ -1,5 +1,7 @@
 package dev.converge.pekko;
 
+import dev.converge.crdt.internal.InternalApi;
+
 /** Thrown when a request needs a partition that is not open on this node. Nothing was written. */
 public final class PartitionUnavailableException extends EntityUnavailableException {
   private static final long serialVersionUID = 1L;
@@ -14,7 +16,8 @@ public final class PartitionUnavailableException extends EntityUnavailableExcept
     this.partition = partition;
   }
 
-  PartitionUnavailableException(String message, int partition) {
+  @InternalApi
+public PartitionUnavailableException(String message, int partition) {
     super(message, null);
     this.partition = partition;
   }

@@ -1,5 +1,7 @@
 package dev.converge.pekko;
 
+import dev.converge.crdt.internal.InternalApi;
+
 /** Thrown when the condition of {@link EntityRef#runIf} does not hold. Nothing was written. */
 public final class PreconditionFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -17,7 +19,8 @@ public final class PreconditionFailedException extends RuntimeException {
         false);
   }
 
-  PreconditionFailedException(String message) {
+  @InternalApi
+public PreconditionFailedException(String message) {
     super(message, null, false, false);
   }
 }

@@ -1,5 +1,7 @@
 package dev.converge.pekko;
 
+import dev.converge.entity.internal.NamedReaction;
+
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;

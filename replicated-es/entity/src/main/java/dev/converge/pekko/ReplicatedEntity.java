@@ -4,7 +4,7 @@ import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
-import dev.converge.pekko.value.GuardedModel;
+import dev.converge.entity.internal.value.GuardedModel;
 
 /**
  * An active-active, event-sourced entity: every node accepts writes for it. Commands are validated

@@ -1,5 +1,7 @@
 package dev.converge.pekko;
 
+import dev.converge.crdt.internal.InternalApi;
+
 import dev.converge.engine.event.OriginId;
 
 /**
@@ -20,7 +22,8 @@ public final class RequestReusedException extends RuntimeException {
         false);
   }
 
-  RequestReusedException(String message) {
+  @InternalApi
+public RequestReusedException(String message) {
     super(message, null, false, false);
   }
 }

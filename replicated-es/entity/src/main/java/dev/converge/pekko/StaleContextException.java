@@ -1,5 +1,7 @@
 package dev.converge.pekko;
 
+import dev.converge.crdt.internal.InternalApi;
+
 /**
  * Thrown when a command is based on a state that lacks changes from before the offline horizon, so
  * that it cannot be checked for conflicts with them. Nothing was written. Read the entity again,
@@ -20,7 +22,8 @@ public final class StaleContextException extends CommandRefusedException {
             + " still needed");
   }
 
-  StaleContextException(String message) {
+  @InternalApi
+public StaleContextException(String message) {
     super("stale-context", message);
   }
 }

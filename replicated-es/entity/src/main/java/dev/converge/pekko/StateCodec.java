@@ -1,10 +1,10 @@
 package dev.converge.pekko;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import dev.converge.pekko.TypeCodecs.CborStateCodec;
-import dev.converge.pekko.codec.CborStates;
-import dev.converge.pekko.types.CodecSettings;
-import dev.converge.pekko.types.WireException;
+import dev.converge.entity.internal.TypeCodecs.CborStateCodec;
+import dev.converge.entity.internal.codec.CborStates;
+import dev.converge.entity.internal.types.CodecSettings;
+import dev.converge.entity.internal.types.WireException;
 
 /**
  * Serializes and deserializes the states of an entity type, for entity snapshots (checkpoints) and

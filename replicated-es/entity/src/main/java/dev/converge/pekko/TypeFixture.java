@@ -1,13 +1,16 @@
 package dev.converge.pekko;
 
+import dev.converge.entity.internal.KitChecks;
+import dev.converge.entity.internal.StoredStates;
+
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.Folded;
-import dev.converge.engine.fold.NaiveFold;
-import dev.converge.pekko.codec.FixtureFile;
-import dev.converge.pekko.codec.FixtureFile.Step;
-import dev.converge.pekko.types.WireException;
-import dev.converge.pekko.value.Differences;
+import dev.converge.engine.internal.fold.NaiveFold;
+import dev.converge.entity.internal.codec.FixtureFile;
+import dev.converge.entity.internal.codec.FixtureFile.Step;
+import dev.converge.entity.internal.types.WireException;
+import dev.converge.entity.internal.value.Differences;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.converge.pekko;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.pekko.codec.StateTrees;
-import dev.converge.pekko.types.WireException;
+import dev.converge.entity.internal.codec.StateTrees;
+import dev.converge.entity.internal.types.WireException;
 import java.util.function.UnaryOperator;
 
 /**

@@ -1,5 +1,7 @@
 package dev.converge.telemetry;
 
+import dev.converge.crdt.internal.InternalApi;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.json.Json;
@@ -79,7 +81,8 @@ public record Reading(
         "a reading type must be 1 to 64 characters of [A-Za-z0-9._-] and begin" + " with a letter");
   }
 
-  static void require(boolean holds, String rule) {
+  @InternalApi
+public static void require(boolean holds, String rule) {
     if (!holds) {
       throw new IllegalArgumentException(rule);
     }
@@ -113,7 +116,8 @@ public record Reading(
     return new Reading(run, sequence, eventId, millis, how, kind, type, schemaVersion, fields);
   }
 
-  Reading migrated(ObjectNode next) {
+  @InternalApi
+public Reading migrated(ObjectNode next) {
     return new Reading(
         run, sequence, eventId, timestamp, clock, kind, type, schemaVersion + 1, next);
   }
@@ -146,11 +150,13 @@ public record Reading(
         (ObjectNode) json.required("fields"));
   }
 
-  static String word(Enum<?> constant) {
+  @InternalApi
+public static String word(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT);
   }
 
-  static <E extends Enum<E>> E constant(Class<E> type, String word) {
+  @InternalApi
+public static <E extends Enum<E>> E constant(Class<E> type, String word) {
     return Enum.valueOf(type, word.toUpperCase(Locale.ROOT));
   }
 }

@@ -1,5 +1,7 @@
 package dev.converge.telemetry;
 
+import dev.converge.crdt.internal.InternalApi;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Arrays;
 import java.util.Collections;
@@ -20,7 +22,8 @@ public final class ReadingSchemas {
 
   private final Map<String, Schema> types;
 
-  record Schema(
+  @InternalApi
+public record Schema(
       int version,
       Set<String> fields,
       Map<Integer, UnaryOperator<ObjectNode>> migrations,
@@ -79,7 +82,8 @@ public final class ReadingSchemas {
     return schema != null && schema.tracksIds();
   }
 
-  @Nullable Schema find(String type) {
+  @InternalApi
+public @Nullable Schema find(String type) {
     return types.get(type);
   }
 

@@ -1,5 +1,7 @@
 package dev.converge.telemetry;
 
+import dev.converge.entity.internal.telemetry.Segment;
+
 import java.util.UUID;
 
 /** A command to a telemetry entity. */

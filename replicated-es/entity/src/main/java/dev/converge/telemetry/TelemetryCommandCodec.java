@@ -1,7 +1,9 @@
 package dev.converge.telemetry;
 
+import dev.converge.entity.internal.telemetry.Segment;
+
 import dev.converge.pekko.EventCodec;
-import dev.converge.pekko.types.WireException;
+import dev.converge.entity.internal.types.WireException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.UUID;

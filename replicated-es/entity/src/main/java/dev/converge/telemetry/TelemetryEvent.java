@@ -1,5 +1,7 @@
 package dev.converge.telemetry;
 
+import dev.converge.entity.internal.telemetry.Segment;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.UUID;
 

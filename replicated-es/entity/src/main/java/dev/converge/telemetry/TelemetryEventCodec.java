@@ -1,5 +1,7 @@
 package dev.converge.telemetry;
 
+import dev.converge.entity.internal.telemetry.Segment;
+
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.binary.DecodingException;
@@ -7,7 +9,7 @@ import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EventCodec;
-import dev.converge.pekko.types.WireException;
+import dev.converge.entity.internal.types.WireException;
 import java.util.UUID;
 
 /** The bytes of telemetry events: a tag, then a segment or a removal. */

@@ -2,8 +2,8 @@ package dev.converge.telemetry;
 
 import dev.converge.node.json.Json;
 import dev.converge.pekko.StateCodec;
-import dev.converge.pekko.types.WireException;
-import dev.converge.pekko.value.BuiltInCode;
+import dev.converge.entity.internal.types.WireException;
+import dev.converge.entity.internal.value.BuiltInCode;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,7 @@
 package dev.converge.escrow;
 
+import dev.converge.entity.internal.escrow.Distribution;
+
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
@@ -7,15 +9,15 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.fold.FoldCheckpoint;
-import dev.converge.engine.fold.FoldOptions;
-import dev.converge.engine.replica.EntityReplica;
-import dev.converge.engine.sync.SyncLimits;
+import dev.converge.engine.internal.fold.FoldCheckpoint;
+import dev.converge.engine.internal.fold.FoldOptions;
+import dev.converge.engine.internal.replica.EntityReplica;
+import dev.converge.engine.internal.sync.SyncLimits;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.types.AuthorOnNode;
+import dev.converge.entity.internal.types.AuthorOnNode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

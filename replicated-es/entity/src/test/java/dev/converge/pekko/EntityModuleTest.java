@@ -34,7 +34,7 @@ class EntityModuleTest {
                 "com.fasterxml.jackson..",
                 "dev.converge.crdt..",
                 "dev.converge.engine..",
-                "dev.converge.escrow",
+                "dev.converge.entity..", "dev.converge.escrow",
                 "dev.converge.pekko..",
                 "dev.converge.telemetry",
                 "dev.converge.node.."))

@@ -2,7 +2,7 @@ package dev.converge.pekko;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.converge.pekko.codec.Cbor;
+import dev.converge.entity.internal.codec.Cbor;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,10 +1,12 @@
 package dev.converge.pekko;
 
+import dev.converge.entity.internal.StoredStates;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import dev.converge.pekko.types.WireException;
+import dev.converge.entity.internal.types.WireException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;

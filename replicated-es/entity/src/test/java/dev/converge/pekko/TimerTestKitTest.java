@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.converge.engine.fold.EventContext;
-import dev.converge.engine.replica.TimerItem;
+import dev.converge.engine.internal.replica.TimerItem;
 import dev.converge.engine.testkit.ReplicatedEntityTestKit;
 import java.time.Duration;
 import java.time.Instant;

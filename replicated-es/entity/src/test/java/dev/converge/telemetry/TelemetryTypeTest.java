@@ -1,5 +1,8 @@
 package dev.converge.telemetry;
 
+import dev.converge.entity.internal.telemetry.ReadingMigrator;
+import dev.converge.entity.internal.telemetry.Segment;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;

@@ -1,26 +1,30 @@
 package dev.converge.node.rules;
 
+import dev.converge.node.rules.internal.Content;
+import dev.converge.node.rules.internal.EntityRules;
+import dev.converge.node.rules.internal.RuleBook;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.config.AccessSettings;
+import dev.converge.node.config.internal.AccessSettings;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
-import dev.converge.node.config.NodeSettings;
+import dev.converge.node.config.internal.NodeSettings;
 import dev.converge.node.config.Problem;
-import dev.converge.node.config.PublicLinkSettings;
-import dev.converge.node.config.RuleSettings;
-import dev.converge.node.entity.Document.Status;
+import dev.converge.node.config.internal.PublicLinkSettings;
+import dev.converge.node.config.internal.RuleSettings;
+import dev.converge.entity.internal.builtin.Document.Status;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.ReservedGroups;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.CommandRefusedException;
-import dev.converge.pekko.types.Keys;
+import dev.converge.entity.internal.types.Keys;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 /**
- * Access rules in CEL and document schemas; see {@code docs/access-rules.md} and {@code
- * docs/schemas.md}. Only {@link dev.converge.node.rules.RulesTestKit} is API.
+ * The test kit for access rules and schemas.
+ *
+ * <p>This package is part of the API.
  */
 @NullMarked
 package dev.converge.node.rules;

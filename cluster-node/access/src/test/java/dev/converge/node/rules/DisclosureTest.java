@@ -1,5 +1,7 @@
 package dev.converge.node.rules;
 
+import dev.converge.node.rules.internal.CelRulesProvider;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,8 +12,8 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
-import dev.converge.node.config.RuleSettings;
-import dev.converge.node.entity.Document;
+import dev.converge.node.config.internal.RuleSettings;
+import dev.converge.entity.internal.builtin.Document;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;

@@ -1,11 +1,11 @@
 package dev.converge.node.access;
 
-import dev.converge.node.entity.Document.Status;
+import dev.converge.entity.internal.builtin.Document.Status;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.AccessRules.Parent;
 import dev.converge.node.security.access.Chain.Link;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.types.Keys;
+import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -3,9 +3,9 @@ package dev.converge.node.access;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.types.Keys;
-import dev.converge.pekko.wire.LogEntry;
-import dev.converge.pekko.wire.LogRow;
+import dev.converge.entity.internal.types.Keys;
+import dev.converge.replica.wire.LogEntry;
+import dev.converge.replica.wire.LogRow;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package dev.converge.node.access;
 
 import dev.converge.node.security.access.User;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.replica.threads.Failures;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -5,7 +5,7 @@ import dev.converge.node.derived.DerivedFile;
 import dev.converge.node.derived.DerivedTables;
 import dev.converge.node.derived.Renewal;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.journal.JournalGroup;
+import dev.converge.replica.journal.JournalGroup;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package dev.converge.node.access;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.changes.TimedPositions;
-import dev.converge.node.index.SortedCandidates;
+import dev.converge.node.index.internal.SortedCandidates;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 

@@ -1,7 +1,7 @@
 package dev.converge.node.access;
 
 import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.remote.LagException;
+import dev.converge.replica.remote.LagException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalLong;

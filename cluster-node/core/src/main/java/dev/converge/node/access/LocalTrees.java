@@ -2,11 +2,11 @@ package dev.converge.node.access;
 
 import dev.converge.node.security.access.Chain.Link;
 import dev.converge.node.security.access.TreeIndex;
-import dev.converge.pekko.Partition;
-import dev.converge.pekko.Partitions;
+import dev.converge.replica.Partition;
+import dev.converge.replica.Partitions;
 import dev.converge.pekko.ReadLevel;
-import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.types.Keys;
+import dev.converge.replica.partition.PartitionLayout;
+import dev.converge.entity.internal.types.Keys;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;

@@ -1,6 +1,6 @@
 package dev.converge.node.access;
 
-import dev.converge.node.entity.Document.Status;
+import dev.converge.entity.internal.builtin.Document.Status;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.Chain.Link;
 import java.sql.SQLException;

@@ -1,6 +1,6 @@
 package dev.converge.node.access;
 
-import dev.converge.node.index.SortedCandidates;
+import dev.converge.node.index.internal.SortedCandidates;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.Set;

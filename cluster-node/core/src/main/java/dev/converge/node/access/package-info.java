@@ -11,6 +11,8 @@
  * Families                     finds children, to delete or erase them
  * GroupNotifier, GroupStep     pass the updates on to the sessions of users
  * </pre>
+ *
+ * <p>This package is internal.
  */
 @NullMarked
 package dev.converge.node.access;

@@ -1,7 +1,7 @@
 package dev.converge.node.backup;
 
-import dev.converge.node.store.StoreRow;
-import dev.converge.pekko.journal.history.ExportedPage;
+import dev.converge.node.store.internal.StoreRow;
+import dev.converge.replica.journal.history.ExportedPage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

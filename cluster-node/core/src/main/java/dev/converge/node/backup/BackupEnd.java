@@ -25,7 +25,7 @@ public record BackupEnd(Instant at, List<Logs> partitions) {
    *
    * @param held {origin → LSN}: the logs that are in it
    * @param hooks {origin → LSN}: up to where hooks were called
-   * @param hookProgress see {@link dev.converge.pekko.entity.hooks.HookMarks#exact}
+   * @param hookProgress see {@link dev.converge.replica.entity.hooks.HookMarks#exact}
    */
   public record Logs(VersionVector held, VersionVector hooks, Optional<byte[]> hookProgress) {
     private void writeTo(ObjectNode json) {

@@ -1,7 +1,7 @@
 package dev.converge.node.backup;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.journal.ReplicaLog.ExportPage;
+import dev.converge.replica.journal.ReplicaLog.ExportPage;
 import java.util.Optional;
 
 /** One instance of a partition that is being backed up. The methods may block. */

@@ -2,8 +2,8 @@ package dev.converge.node.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.binary.BinaryWriter;
-import dev.converge.crdt.platform.Sha256;
-import dev.converge.node.store.StoreRow;
+import dev.converge.crdt.internal.Sha256;
+import dev.converge.node.store.internal.StoreRow;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

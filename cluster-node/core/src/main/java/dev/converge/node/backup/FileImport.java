@@ -2,7 +2,7 @@ package dev.converge.node.backup;
 
 import dev.converge.node.files.DirectoryStore;
 import dev.converge.node.files.FileStore;
-import dev.converge.pekko.platform.PrivateFiles;
+import dev.converge.entity.internal.platform.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package dev.converge.node.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.converge.pekko.journal.ActorBackup;
-import dev.converge.pekko.journal.BackupPart;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.Servers;
-import dev.converge.pekko.postgres.SessionLimits;
+import dev.converge.replica.journal.ActorBackup;
+import dev.converge.replica.journal.BackupPart;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.Servers;
+import dev.converge.replica.postgres.SessionLimits;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * The tables of {@code pekko-persistence-jdbc} in the schema {@code NAME_actors}, as of one moment.
  * A page is text: the name of a table, a space, and a JSON array of its rows. An empty page is the
  * last.
- *
- * <p>For Converge's own modules; not part of the API.
  *
  * @param server the address of the schema {@code NAME}
  */

@@ -1,13 +1,13 @@
 package dev.converge.node.backup;
 
-import dev.converge.engine.membership.ReplicaLifecycle;
+import dev.converge.engine.internal.membership.ReplicaLifecycle;
 import dev.converge.node.files.FileService;
-import dev.converge.node.store.StoreExport;
+import dev.converge.node.store.internal.StoreExport;
 import dev.converge.node.telemetry.TelemetryService;
-import dev.converge.pekko.Partition;
+import dev.converge.replica.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
-import dev.converge.pekko.Partitions;
-import dev.converge.pekko.journal.BackupPart;
+import dev.converge.replica.Partitions;
+import dev.converge.replica.journal.BackupPart;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.EnumMap;
@@ -90,7 +90,7 @@ public final class NodeBackup {
    *
    * @param selected what {@link #select} returned
    * @throws IOException if the stream takes no more
-   * @throws dev.converge.pekko.journal.JournalException if the header cannot be read from the
+   * @throws dev.converge.replica.journal.JournalException if the header cannot be read from the
    *     journals; nothing is written then
    */
   public void write(List<Partition> selected, OutputStream out) throws IOException {

@@ -3,7 +3,7 @@ package dev.converge.node.backup;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The kinds of {@link dev.converge.pekko.journal.BackupPart}, which format version 4 has. */
+/** The kinds of {@link dev.converge.replica.journal.BackupPart}, which format version 4 has. */
 public enum Part {
   COLD_TELEMETRY('T'),
   ACTORS('R'),

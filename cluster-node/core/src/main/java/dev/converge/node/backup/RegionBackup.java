@@ -1,7 +1,7 @@
 package dev.converge.node.backup;
 
-import dev.converge.pekko.Partitions;
-import dev.converge.pekko.region.Region;
+import dev.converge.replica.Partitions;
+import dev.converge.replica.remote.Region;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package dev.converge.node.backup;
 
-import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.journal.history.ExportedPage;
-import dev.converge.pekko.snapshot.SnapshotHeader;
+import dev.converge.replica.journal.JournalDatabase;
+import dev.converge.replica.journal.history.ExportedPage;
+import dev.converge.replica.snapshot.SnapshotHeader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.converge.node.backup;
 
-import dev.converge.node.store.StoreDatabase;
-import dev.converge.node.store.StoreRow;
-import dev.converge.node.store.bucket.Buckets;
-import dev.converge.pekko.journal.JournalException;
+import dev.converge.node.store.internal.StoreDatabase;
+import dev.converge.node.store.internal.StoreRow;
+import dev.converge.node.store.internal.bucket.Buckets;
+import dev.converge.replica.journal.JournalException;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.TreeMap;

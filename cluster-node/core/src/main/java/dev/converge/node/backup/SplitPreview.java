@@ -1,9 +1,9 @@
 package dev.converge.node.backup;
 
-import dev.converge.node.store.StoreRow;
-import dev.converge.pekko.journal.history.ExportedPage;
-import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.types.Keys;
+import dev.converge.node.store.internal.StoreRow;
+import dev.converge.replica.journal.history.ExportedPage;
+import dev.converge.replica.partition.PartitionLayout;
+import dev.converge.entity.internal.types.Keys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -11,6 +11,8 @@
  * BackupContents  a summary of a backup that was read in full
  * RestoreCutoff   the rows that a point-in-time restore keeps
  * </pre>
+ *
+ * <p>This package is internal.
  */
 @NullMarked
 package dev.converge.node.backup;

@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.entity.storage.FastPath;
+import dev.converge.replica.entity.storage.FastPath;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.converge.node.changes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.protocol.CanonicalJson;
-import dev.converge.edge.protocol.Filter;
-import dev.converge.pekko.types.Keys;
+import dev.converge.edge.protocol.internal.CanonicalJson;
+import dev.converge.edge.protocol.internal.Filter;
+import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.converge.node.changes;
 
-import dev.converge.pekko.sql.IdOrder;
+import dev.converge.replica.sql.IdOrder;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

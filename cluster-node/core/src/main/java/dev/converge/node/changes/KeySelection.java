@@ -1,8 +1,8 @@
 package dev.converge.node.changes;
 
-import dev.converge.edge.protocol.Filter;
-import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.types.Keys;
+import dev.converge.edge.protocol.internal.Filter;
+import dev.converge.replica.partition.PartitionLayout;
+import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

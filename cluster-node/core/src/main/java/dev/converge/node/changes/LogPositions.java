@@ -3,8 +3,8 @@ package dev.converge.node.changes;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.partition.PartitionId;
+import dev.converge.replica.partition.PartitionLayout;
 import java.util.Map;
 import java.util.TreeMap;
 

@@ -1,6 +1,6 @@
 package dev.converge.node.changes;
 
-import dev.converge.engine.membership.Lineage;
+import dev.converge.engine.internal.membership.Lineage;
 import dev.converge.pekko.SessionToken;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,11 +2,11 @@ package dev.converge.node.changes;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.journal.RowListener;
-import dev.converge.pekko.sql.IdOrder;
-import dev.converge.pekko.wire.BatchMark;
-import dev.converge.pekko.wire.LogEntry;
-import dev.converge.pekko.wire.LogRow;
+import dev.converge.replica.journal.RowListener;
+import dev.converge.replica.sql.IdOrder;
+import dev.converge.replica.wire.BatchMark;
+import dev.converge.replica.wire.LogEntry;
+import dev.converge.replica.wire.LogRow;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

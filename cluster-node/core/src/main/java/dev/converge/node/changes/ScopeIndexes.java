@@ -1,8 +1,8 @@
 package dev.converge.node.changes;
 
 import dev.converge.node.metrics.SyncMetrics;
-import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.threads.ThreadScheduler;
+import dev.converge.replica.journal.JournalDatabase;
+import dev.converge.replica.threads.ThreadScheduler;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;

@@ -1,9 +1,9 @@
 package dev.converge.node.changes;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.membership.Lineage;
+import dev.converge.engine.internal.membership.Lineage;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.partition.PartitionLayout;
 import java.util.ArrayList;
 import java.util.List;
 

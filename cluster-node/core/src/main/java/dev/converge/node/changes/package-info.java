@@ -8,6 +8,8 @@
  * ScopeIndex             older changes, in a file that a ScopeFollower keeps up to date
  * LogPositions           divides positions by partition; TimedPositions adds when they existed
  * </pre>
+ *
+ * <p>This package is internal.
  */
 @NullMarked
 package dev.converge.node.changes;

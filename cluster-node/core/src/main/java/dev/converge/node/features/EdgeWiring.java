@@ -1,13 +1,13 @@
 package dev.converge.node.features;
 
-import dev.converge.node.Lifetime;
-import dev.converge.node.NodeSetup;
-import dev.converge.node.ServiceWiring;
-import dev.converge.node.StorageWiring;
-import dev.converge.node.TypeWiring;
+import dev.converge.node.wiring.Lifetime;
+import dev.converge.node.wiring.NodeSetup;
+import dev.converge.node.wiring.ServiceWiring;
+import dev.converge.node.wiring.StorageWiring;
+import dev.converge.node.wiring.TypeWiring;
 import dev.converge.node.access.UserGroups;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.TimerSettings;
+import dev.converge.node.config.internal.TimerSettings;
 import dev.converge.node.http.entity.EntityApi;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.AccessRules.Parent;
@@ -18,10 +18,10 @@ import dev.converge.node.timer.Cascades;
 import dev.converge.node.timer.Cycles;
 import dev.converge.node.timer.TimerPlacement;
 import dev.converge.pekko.Entities;
-import dev.converge.pekko.Partitions;
-import dev.converge.pekko.memory.MemoryBudget;
-import dev.converge.pekko.region.Region;
-import dev.converge.pekko.requests.NodeRequests;
+import dev.converge.replica.Partitions;
+import dev.converge.replica.memory.MemoryBudget;
+import dev.converge.replica.remote.Region;
+import dev.converge.replica.requests.NodeRequests;
 import java.util.Optional;
 
 /** The services for devices and users: the index of groups, and the gateway. */

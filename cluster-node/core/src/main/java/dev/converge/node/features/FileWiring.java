@@ -1,9 +1,9 @@
 package dev.converge.node.features;
 
-import dev.converge.node.Lifetime;
-import dev.converge.node.NodeSetup;
-import dev.converge.node.cluster.NodeMembership;
-import dev.converge.node.config.FileSettings;
+import dev.converge.node.wiring.Lifetime;
+import dev.converge.node.wiring.NodeSetup;
+import dev.converge.node.cluster.internal.NodeMembership;
+import dev.converge.node.config.internal.FileSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.files.FilePlacement;
 import dev.converge.node.files.FileService;
@@ -11,9 +11,9 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.telemetry.ColdLocations;
 import dev.converge.node.telemetry.TelemetryService;
 import dev.converge.pekko.NodeClock;
-import dev.converge.pekko.Partitions;
-import dev.converge.pekko.region.Region;
-import dev.converge.pekko.requests.NodeRequests;
+import dev.converge.replica.Partitions;
+import dev.converge.replica.remote.Region;
+import dev.converge.replica.requests.NodeRequests;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

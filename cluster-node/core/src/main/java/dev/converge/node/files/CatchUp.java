@@ -1,9 +1,9 @@
 package dev.converge.node.files;
 
 import dev.converge.pekko.EntityKey;
-import dev.converge.pekko.logging.Loggers;
-import dev.converge.pekko.threads.Backoff;
-import dev.converge.pekko.threads.Scheduler;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.threads.Backoff;
+import dev.converge.replica.threads.Scheduler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

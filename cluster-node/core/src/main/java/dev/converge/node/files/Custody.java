@@ -1,8 +1,8 @@
 package dev.converge.node.files;
 
 import dev.converge.pekko.EntityKey;
-import dev.converge.pekko.Partitions;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.Partitions;
+import dev.converge.replica.partition.PartitionLayout;
 import java.util.HashMap;
 import java.util.Map;
 

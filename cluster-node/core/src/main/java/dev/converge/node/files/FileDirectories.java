@@ -1,6 +1,6 @@
 package dev.converge.node.files;
 
-import dev.converge.pekko.platform.PrivateFiles;
+import dev.converge.entity.internal.platform.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package dev.converge.node.files;
 
-import dev.converge.node.config.FileSettings;
+import dev.converge.node.config.internal.FileSettings;
 import dev.converge.pekko.EntityKey;
-import dev.converge.pekko.Partitions;
-import dev.converge.pekko.PeerQuestions;
-import dev.converge.pekko.region.Region;
+import dev.converge.replica.Partitions;
+import dev.converge.replica.PeerQuestions;
+import dev.converge.replica.remote.Region;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.Predicate;

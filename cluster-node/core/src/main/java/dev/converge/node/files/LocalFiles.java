@@ -1,8 +1,8 @@
 package dev.converge.node.files;
 
-import dev.converge.crdt.platform.Hex;
-import dev.converge.crdt.platform.Sha256;
-import dev.converge.node.config.FileSettings;
+import dev.converge.crdt.internal.Hex;
+import dev.converge.crdt.internal.Sha256;
+import dev.converge.node.config.internal.FileSettings;
 import dev.converge.node.files.FileException.Reason;
 import dev.converge.node.files.FileStatistics.Count;
 import dev.converge.pekko.EntityErasedException;

@@ -1,9 +1,9 @@
 package dev.converge.node.files;
 
-import dev.converge.crdt.platform.Hex;
-import dev.converge.crdt.platform.Sha256;
+import dev.converge.crdt.internal.Hex;
+import dev.converge.crdt.internal.Sha256;
 import dev.converge.pekko.EntityKey;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.replica.threads.Failures;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.converge.node.files;
 
 import dev.converge.node.files.FileException.Reason;
 import dev.converge.node.files.FileStatistics.Count;
-import dev.converge.pekko.logging.Loggers;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.threads.Failures;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -2,8 +2,8 @@ package dev.converge.node.files;
 
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.logging.Loggers;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.threads.Failures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

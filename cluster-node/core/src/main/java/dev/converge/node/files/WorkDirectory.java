@@ -2,9 +2,9 @@ package dev.converge.node.files;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.converge.crdt.platform.Sha256;
+import dev.converge.crdt.internal.Sha256;
 import dev.converge.pekko.EntityKey;
-import dev.converge.pekko.platform.PrivateFiles;
+import dev.converge.entity.internal.platform.PrivateFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

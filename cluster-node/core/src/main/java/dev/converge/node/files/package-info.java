@@ -1,6 +1,6 @@
 /**
  * Attachments: immutable files, stored by entity and SHA-256. Events contain only references, and a
- * node stores a file only for an entity that references it. Not part of the API.
+ * node stores a file only for an entity that references it.
  *
  * <pre>
  * FileService       assembles the parts, and serves the routes
@@ -15,6 +15,8 @@
  * Custody           the entities for which a worker does all that
  * RegionFiles       the requests between workers
  * </pre>
+ *
+ * <p>This package is internal.
  */
 @NullMarked
 package dev.converge.node.files;

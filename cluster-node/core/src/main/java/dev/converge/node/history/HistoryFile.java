@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
-import dev.converge.pekko.replay.History;
-import dev.converge.pekko.replay.HistoryException;
-import dev.converge.pekko.replay.HistoryRow;
-import dev.converge.pekko.types.EventRecord;
-import dev.converge.pekko.types.WireException;
-import dev.converge.pekko.wire.EventRecordCodec;
+import dev.converge.replica.replay.History;
+import dev.converge.replica.replay.HistoryException;
+import dev.converge.replica.replay.HistoryRow;
+import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.entity.internal.types.WireException;
+import dev.converge.replica.wire.EventRecordCodec;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.Base64;
@@ -33,8 +33,8 @@ public record HistoryFile(String type, String id, List<EventRecord> events) {
   public static byte[] firstLine(String type, String id) {
     return line(
         Json.object()
-            .put("format", dev.converge.pekko.replay.HistoryFile.FORMAT)
-            .put("version", dev.converge.pekko.replay.HistoryFile.VERSION)
+            .put("format", dev.converge.replica.replay.HistoryFile.FORMAT)
+            .put("version", dev.converge.replica.replay.HistoryFile.VERSION)
             .put("type", type)
             .put("id", id));
   }
@@ -75,7 +75,7 @@ public record HistoryFile(String type, String id, List<EventRecord> events) {
    */
   public static HistoryFile read(BufferedReader in) throws IOException {
     try {
-      History history = dev.converge.pekko.replay.HistoryFile.read(in);
+      History history = dev.converge.replica.replay.HistoryFile.read(in);
       return new HistoryFile(
           history.type(), history.id(), history.rows().stream().map(HistoryRow::event).toList());
     } catch (HistoryException e) {

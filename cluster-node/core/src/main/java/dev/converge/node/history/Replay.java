@@ -2,15 +2,15 @@ package dev.converge.node.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.clock.CausalContext;
-import dev.converge.crdt.platform.Sha256;
+import dev.converge.crdt.internal.Sha256;
 import dev.converge.engine.fold.Folded;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.replay.HistoryException;
-import dev.converge.pekko.replay.Replay.Outcome;
-import dev.converge.pekko.types.EventRecord;
+import dev.converge.replica.replay.HistoryException;
+import dev.converge.replica.replay.Replay.Outcome;
+import dev.converge.entity.internal.types.EventRecord;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.HexFormat;
@@ -48,7 +48,7 @@ public record Replay(long events, String version, JsonNode state, long decided, 
     Outcome<S, E> outcome;
     try {
       outcome =
-          new dev.converge.pekko.replay.Replay<S, E>(
+          new dev.converge.replica.replay.Replay<S, E>(
                   entity.model(),
                   (schema, payload) -> decoder.decode(payload, schema),
                   result -> Json.write(type.state(result)))

@@ -2,7 +2,7 @@ package dev.converge.node.http;
 
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.load.CallerScheduler;
-import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.replica.memory.MemoryBudget;
 import java.util.concurrent.Executor;
 
 /**

@@ -1,7 +1,7 @@
 package dev.converge.node.http;
 
-import dev.converge.crdt.platform.Sha256;
-import dev.converge.node.json.LazyJson;
+import dev.converge.crdt.internal.Sha256;
+import dev.converge.entity.internal.json.LazyJson;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;

@@ -8,7 +8,7 @@ import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.message.MediaTypes;
 import dev.converge.node.json.Json;
-import dev.converge.node.json.LazyJson;
+import dev.converge.entity.internal.json.LazyJson;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;

@@ -1,6 +1,6 @@
 package dev.converge.node.http;
 
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.partition.PartitionLayout;
 
 /** Selects the partition at whose host a route runs in a region. Other nodes ignore it. */
 @FunctionalInterface

@@ -3,7 +3,7 @@ package dev.converge.node.http;
 import dev.converge.node.http.message.Body;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.message.MediaTypes;
-import dev.converge.node.json.LazyJson;
+import dev.converge.entity.internal.json.LazyJson;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

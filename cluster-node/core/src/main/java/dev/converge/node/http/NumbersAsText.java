@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.node.DecimalNode;
 import dev.converge.node.http.message.Body;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.message.MediaTypes;
-import dev.converge.node.json.Numbers;
+import dev.converge.entity.internal.json.Numbers;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

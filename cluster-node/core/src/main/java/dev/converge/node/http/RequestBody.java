@@ -1,9 +1,9 @@
 package dev.converge.node.http;
 
-import dev.converge.edge.protocol.Compression;
+import dev.converge.edge.protocol.internal.Compression;
 import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.HttpRequest;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.replica.threads.Failures;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package dev.converge.node.http;
 
-import dev.converge.pekko.threads.ScalaStages;
+import dev.converge.replica.threads.ScalaStages;
 import java.util.concurrent.CompletionStage;
 
 /** The clean-up at the end of a stream. */

@@ -2,8 +2,8 @@ package dev.converge.node.load;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.converge.pekko.threads.Daemon;
-import dev.converge.pekko.threads.Scheduler;
+import dev.converge.replica.threads.Daemon;
+import dev.converge.replica.threads.Scheduler;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;

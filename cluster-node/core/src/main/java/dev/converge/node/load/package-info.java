@@ -1,4 +1,8 @@
-/** The limits that keep an overloaded node responsive, shared by HTTP and the device gateway. */
+/**
+ * The limits that keep an overloaded node responsive, shared by HTTP and the device gateway.
+ *
+ * <p>This package is internal.
+ */
 @NullMarked
 package dev.converge.node.load;
 

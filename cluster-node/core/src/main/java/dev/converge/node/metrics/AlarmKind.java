@@ -4,8 +4,6 @@ import java.util.Locale;
 
 /**
  * The kinds of alarms, besides those that other modules define; see {@link Alarms#kinds}.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public enum AlarmKind {
   DISK_LOW,

@@ -11,11 +11,11 @@ import dev.converge.node.security.access.Scopes;
 import dev.converge.pekko.EntitiesStatus;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.TypesStatus;
-import dev.converge.pekko.connection.LayoutMismatch;
-import dev.converge.pekko.entity.LinearizableOptions;
-import dev.converge.pekko.membership.ReplicasStatus;
-import dev.converge.pekko.peer.LinkReport;
-import dev.converge.pekko.peer.PeerStatus;
+import dev.converge.replica.connection.LayoutMismatch;
+import dev.converge.replica.linearizable.LinearizableOptions;
+import dev.converge.replica.membership.state.ReplicasStatus;
+import dev.converge.replica.peer.LinkReport;
+import dev.converge.replica.peer.PeerStatus;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Locale;
@@ -32,8 +32,6 @@ import java.util.stream.Stream;
 /**
  * The one list of a node's alarms. The status, the console and the metric {@code converge_alarms}
  * all show it, so an alarm that is added here fires the shipped alert. Thread-safe.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public final class Alarms {
   /** Longer than a restart or a rolling upgrade holds finality back. */

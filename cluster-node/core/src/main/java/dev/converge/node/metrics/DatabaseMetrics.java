@@ -1,8 +1,8 @@
 package dev.converge.node.metrics;
 
 import dev.converge.node.region.PartitionLeases;
-import dev.converge.pekko.journal.JournalGroup;
-import dev.converge.pekko.journal.JournalGroup.PoolUse;
+import dev.converge.replica.journal.JournalGroup;
+import dev.converge.replica.journal.JournalGroup.PoolUse;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;

@@ -1,8 +1,8 @@
 package dev.converge.node.metrics;
 
 import dev.converge.pekko.EntityKey;
-import dev.converge.pekko.entity.EscrowStatus;
-import dev.converge.pekko.types.Keys;
+import dev.converge.replica.escrow.EscrowStatus;
+import dev.converge.entity.internal.types.Keys;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;

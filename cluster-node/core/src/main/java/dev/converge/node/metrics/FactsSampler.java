@@ -1,13 +1,13 @@
 package dev.converge.node.metrics;
 
-import dev.converge.node.cluster.ClusterRuntime;
-import dev.converge.node.cluster.PartitionStatus;
+import dev.converge.node.cluster.internal.ClusterRuntime;
+import dev.converge.node.cluster.internal.PartitionStatus;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.health.Cause;
 import dev.converge.node.health.Health;
-import dev.converge.pekko.Partitions;
-import dev.converge.pekko.membership.ReplicasStatus;
+import dev.converge.replica.Partitions;
+import dev.converge.replica.membership.state.ReplicasStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.converge.node.metrics;
 
-import dev.converge.pekko.entity.storage.FastPath;
+import dev.converge.replica.entity.storage.FastPath;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 

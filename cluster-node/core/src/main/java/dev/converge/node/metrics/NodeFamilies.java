@@ -1,14 +1,14 @@
 package dev.converge.node.metrics;
 
-import dev.converge.node.cluster.PartitionStatus;
+import dev.converge.node.cluster.internal.PartitionStatus;
 import dev.converge.node.health.Cause;
 import dev.converge.node.health.Health;
 import dev.converge.node.security.NodeTls;
 import dev.converge.pekko.EntitiesStatus;
-import dev.converge.pekko.entity.LinearizableOptions;
-import dev.converge.pekko.membership.ReplicasStatus;
-import dev.converge.pekko.peer.LinkReport;
-import dev.converge.pekko.peer.PeerStatus;
+import dev.converge.replica.linearizable.LinearizableOptions;
+import dev.converge.replica.membership.state.ReplicasStatus;
+import dev.converge.replica.peer.LinkReport;
+import dev.converge.replica.peer.PeerStatus;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;

@@ -1,14 +1,14 @@
 package dev.converge.node.metrics;
 
-import dev.converge.node.cluster.ClusterRuntime;
-import dev.converge.node.cluster.PartitionStatus;
+import dev.converge.node.cluster.internal.ClusterRuntime;
+import dev.converge.node.cluster.internal.PartitionStatus;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.health.Health;
 import dev.converge.node.security.NodeTls;
-import dev.converge.pekko.Partition;
-import dev.converge.pekko.Partitions;
-import dev.converge.pekko.membership.ReplicasStatus;
-import dev.converge.pekko.partition.PartitionId;
+import dev.converge.replica.Partition;
+import dev.converge.replica.Partitions;
+import dev.converge.replica.membership.state.ReplicasStatus;
+import dev.converge.replica.partition.PartitionId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

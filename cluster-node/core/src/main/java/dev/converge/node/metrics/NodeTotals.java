@@ -2,10 +2,10 @@ package dev.converge.node.metrics;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.merge.MergedStatus;
-import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.peer.LinkReport;
-import dev.converge.pekko.peer.PeerStatus;
+import dev.converge.replica.merge.MergedStatus;
+import dev.converge.replica.partition.PartitionId;
+import dev.converge.replica.peer.LinkReport;
+import dev.converge.replica.peer.PeerStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package dev.converge.node.metrics;
 
-import dev.converge.node.cluster.PartitionStatus;
-import dev.converge.pekko.Partition;
-import dev.converge.pekko.membership.ReplicasStatus;
-import dev.converge.pekko.partition.PartitionId;
+import dev.converge.node.cluster.internal.PartitionStatus;
+import dev.converge.replica.Partition;
+import dev.converge.replica.membership.state.ReplicasStatus;
+import dev.converge.replica.partition.PartitionId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -2,9 +2,9 @@ package dev.converge.node.metrics;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.peer.PeerStatus;
-import dev.converge.pekko.peer.PeerStatus.Saturation;
+import dev.converge.replica.partition.PartitionId;
+import dev.converge.replica.peer.PeerStatus;
+import dev.converge.replica.peer.PeerStatus.Saturation;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

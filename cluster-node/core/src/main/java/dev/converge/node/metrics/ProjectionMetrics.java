@@ -1,6 +1,6 @@
 package dev.converge.node.metrics;
 
-import dev.converge.pekko.FeedReaders;
+import dev.converge.replica.feed.FeedReaders;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Unit;

@@ -1,21 +1,21 @@
 package dev.converge.node.metrics;
 
-import dev.converge.node.cluster.ClusterRuntime;
-import dev.converge.node.cluster.PartitionStatus;
-import dev.converge.node.cluster.ReplicaSummary;
+import dev.converge.node.cluster.internal.ClusterRuntime;
+import dev.converge.node.cluster.internal.PartitionStatus;
+import dev.converge.node.cluster.internal.ReplicaSummary;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.health.Health;
 import dev.converge.node.region.RegionMember;
 import dev.converge.node.security.NodeTls;
 import dev.converge.pekko.PartitionUnavailableException;
-import dev.converge.pekko.Partitions;
-import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.region.Region;
-import dev.converge.pekko.region.Region.Delivery;
-import dev.converge.pekko.remote.Empty;
-import dev.converge.pekko.remote.Service;
-import dev.converge.pekko.remote.Wire;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.replica.Partitions;
+import dev.converge.replica.partition.PartitionId;
+import dev.converge.replica.remote.Region;
+import dev.converge.replica.remote.Region.Delivery;
+import dev.converge.replica.remote.Empty;
+import dev.converge.replica.remote.Service;
+import dev.converge.replica.remote.Wire;
+import dev.converge.replica.threads.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,8 +32,6 @@ import java.util.function.Supplier;
 /**
  * Collects the state of a whole region, and contributes this worker's part to the other workers.
  * Metrics do not use it for their totals, because each worker is scraped. Thread-safe.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public final class RegionStates {
   /** Lets a status request end within the timeout of {@code converge status}. */

@@ -1,6 +1,6 @@
 package dev.converge.node.metrics;
 
-import dev.converge.pekko.region.Region.WorkerState;
+import dev.converge.replica.remote.Region.WorkerState;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +12,6 @@ import java.util.stream.IntStream;
 /**
  * A region as one worker sees it, derived from what the workers have published. It is a few seconds
  * old, and needs no response from any of them. Immutable.
- *
- * <p>For Converge's own modules; not part of the API.
  *
  * @param self the name of the worker whose view this is
  * @param partitions all of them, in order

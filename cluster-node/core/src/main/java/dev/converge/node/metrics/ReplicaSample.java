@@ -4,10 +4,10 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.EntitiesStatus;
 import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.Partition;
+import dev.converge.replica.Partition;
 import dev.converge.pekko.TypesStatus;
-import dev.converge.pekko.peer.LinkReport;
-import dev.converge.pekko.peer.PeerStatus;
+import dev.converge.replica.peer.LinkReport;
+import dev.converge.replica.peer.PeerStatus;
 import java.util.List;
 import java.util.Map;
 

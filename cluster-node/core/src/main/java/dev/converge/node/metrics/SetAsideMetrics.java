@@ -1,8 +1,8 @@
 package dev.converge.node.metrics;
 
 import dev.converge.pekko.EntityKey;
-import dev.converge.pekko.entity.SetAsideAlarm;
-import dev.converge.pekko.types.Keys;
+import dev.converge.replica.entity.SetAsideAlarm;
+import dev.converge.entity.internal.types.Keys;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;

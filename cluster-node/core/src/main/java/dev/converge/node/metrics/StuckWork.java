@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityKey;
-import dev.converge.pekko.region.Region;
+import dev.converge.replica.remote.Region;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The alarms of a node's timers, projections and lost commits. On a worker it also has those that
  * the other workers publish, because a status covers the whole region. Thread-safe.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public final class StuckWork {
   /** The most alarms that a node reports for its timers, and for its projections. */

@@ -14,8 +14,6 @@ import java.util.TreeMap;
  * What a worker publishes about itself. Every member of the region receives each version, so it is
  * kept small. Immutable.
  *
- * <p>For Converge's own modules; not part of the API.
- *
  * @param http its HTTP address; empty without the HTTP API
  * @param remote the address at which other regions reach it
  * @param notReady the code of the cause; empty if it is ready

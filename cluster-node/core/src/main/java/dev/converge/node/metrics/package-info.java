@@ -3,6 +3,8 @@
  * from the node's parts at each scrape. Names follow Prometheus' conventions and include units.
  * Label values come from small, known sets such as routes, peers and kinds, and are never keys or
  * ids.
+ *
+ * <p>This package is internal.
  */
 @NullMarked
 package dev.converge.node.metrics;

@@ -1,6 +1,6 @@
 package dev.converge.node.recording;
 
-import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Fields;
 

@@ -3,10 +3,10 @@ package dev.converge.node.recording;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
-import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.engine.event.OriginId;
-import dev.converge.pekko.types.Keys;
+import dev.converge.entity.internal.types.Keys;
 import java.util.List;
 
 /** A write of a recording with its verdict, and the message and batch that it came in. */

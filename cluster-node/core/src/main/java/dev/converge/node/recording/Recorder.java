@@ -2,11 +2,11 @@ package dev.converge.node.recording;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Json;
-import dev.converge.pekko.Partitions;
-import dev.converge.pekko.region.Region;
+import dev.converge.replica.Partitions;
+import dev.converge.replica.remote.Region;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.converge.node.recording;
 
-import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.internal.FrameCodec;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.converge.node.sync;
 
-import dev.converge.edge.protocol.Limits;
+import dev.converge.edge.protocol.internal.Limits;
 import dev.converge.node.access.UserGroups;
 import dev.converge.node.changes.ScopeIndexes;
 import dev.converge.node.config.EdgeConfig;
@@ -28,11 +28,11 @@ import dev.converge.node.sync.registry.DeviceEntries;
 import dev.converge.node.sync.registry.DeviceRegistry;
 import dev.converge.node.sync.rooms.RegionRooms;
 import dev.converge.node.sync.rooms.RoomRelay;
-import dev.converge.pekko.Partitions;
-import dev.converge.pekko.PeerQuestions;
-import dev.converge.pekko.memory.MemoryBudget;
-import dev.converge.pekko.region.Region;
-import dev.converge.pekko.threads.ThreadScheduler;
+import dev.converge.replica.Partitions;
+import dev.converge.replica.PeerQuestions;
+import dev.converge.replica.memory.MemoryBudget;
+import dev.converge.replica.remote.Region;
+import dev.converge.replica.threads.ThreadScheduler;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.OptionalLong;

@@ -2,7 +2,7 @@ package dev.converge.node.sync;
 
 import com.typesafe.config.Config;
 import dev.converge.node.config.EdgeConfig;
-import dev.converge.node.lifecycle.OptionalLibrary;
+import dev.converge.node.lifecycle.internal.OptionalLibrary;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;

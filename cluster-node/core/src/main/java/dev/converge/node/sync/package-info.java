@@ -11,6 +11,8 @@
  * partition  what a gateway needs from partitions, and its local implementation
  * registry   enrolment, tokens and revocation
  * </pre>
+ *
+ * <p>This package is internal.
  */
 @NullMarked
 package dev.converge.node.sync;

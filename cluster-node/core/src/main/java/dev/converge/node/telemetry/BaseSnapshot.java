@@ -2,11 +2,11 @@ package dev.converge.node.telemetry;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.journal.history.StoredSnapshot;
-import dev.converge.pekko.snapshot.SnapshotHeader;
-import dev.converge.pekko.wire.EventHead;
-import dev.converge.pekko.wire.LogEntry;
-import dev.converge.pekko.wire.LogRow;
+import dev.converge.replica.journal.history.StoredSnapshot;
+import dev.converge.replica.snapshot.SnapshotHeader;
+import dev.converge.replica.wire.EventHead;
+import dev.converge.replica.wire.LogEntry;
+import dev.converge.replica.wire.LogRow;
 import dev.converge.telemetry.TelemetryType;
 import java.util.HashMap;
 import java.util.List;

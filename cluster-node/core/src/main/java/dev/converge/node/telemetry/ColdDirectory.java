@@ -1,10 +1,10 @@
 package dev.converge.node.telemetry;
 
-import dev.converge.crdt.platform.Sha256;
+import dev.converge.crdt.internal.Sha256;
 import dev.converge.node.json.Json;
-import dev.converge.pekko.logging.Loggers;
-import dev.converge.pekko.platform.DurableFiles;
-import dev.converge.pekko.platform.PrivateFiles;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.entity.internal.platform.DurableFiles;
+import dev.converge.entity.internal.platform.PrivateFiles;
 import dev.converge.telemetry.TelemetryType;
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;

@@ -1,6 +1,6 @@
 package dev.converge.node.telemetry;
 
-import dev.converge.pekko.platform.PrivateFiles;
+import dev.converge.entity.internal.platform.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

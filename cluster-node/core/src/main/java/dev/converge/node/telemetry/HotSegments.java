@@ -1,11 +1,11 @@
 package dev.converge.node.telemetry;
 
-import dev.converge.pekko.types.EventRecord;
-import dev.converge.pekko.types.WireException;
-import dev.converge.pekko.wire.Erased;
-import dev.converge.pekko.wire.EventRecordCodec;
-import dev.converge.pekko.wire.LogEntry;
-import dev.converge.pekko.wire.LogRow;
+import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.entity.internal.types.WireException;
+import dev.converge.replica.wire.Erased;
+import dev.converge.replica.wire.EventRecordCodec;
+import dev.converge.replica.wire.LogEntry;
+import dev.converge.replica.wire.LogRow;
 import dev.converge.telemetry.Reading;
 import dev.converge.telemetry.TelemetryType;
 import java.util.ArrayDeque;

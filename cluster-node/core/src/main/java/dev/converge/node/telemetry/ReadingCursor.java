@@ -3,7 +3,7 @@ package dev.converge.node.telemetry;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.json.Json;
 import dev.converge.telemetry.Reading;
-import dev.converge.telemetry.ReadingMigrator;
+import dev.converge.entity.internal.telemetry.ReadingMigrator;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package dev.converge.node.testkit;
 
+import dev.converge.node.testkit.internal.NodeGroup;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.ConvergeNode;
@@ -8,10 +10,10 @@ import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig.Peer;
-import dev.converge.node.config.NodeSettings;
+import dev.converge.node.config.internal.NodeSettings;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.replica.threads.Failures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

@@ -1,15 +1,15 @@
 package dev.converge.node.timer;
 
 import dev.converge.node.access.UserGroups;
-import dev.converge.node.config.TimerSettings;
+import dev.converge.node.config.internal.TimerSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.Partitions;
-import dev.converge.pekko.logging.Loggers;
-import dev.converge.pekko.region.Region;
-import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.threads.ThreadScheduler;
-import dev.converge.pekko.types.Keys;
+import dev.converge.replica.Partitions;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.remote.Region;
+import dev.converge.replica.threads.Failures;
+import dev.converge.replica.threads.ThreadScheduler;
+import dev.converge.entity.internal.types.Keys;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;

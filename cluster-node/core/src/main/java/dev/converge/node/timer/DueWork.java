@@ -1,8 +1,8 @@
 package dev.converge.node.timer;
 
-import dev.converge.node.index.IndexDefinition;
+import dev.converge.node.index.internal.IndexDefinition;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.Partition;
+import dev.converge.replica.Partition;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

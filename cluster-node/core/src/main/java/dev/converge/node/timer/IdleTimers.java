@@ -4,7 +4,7 @@ import dev.converge.node.metrics.AlarmKind;
 import dev.converge.node.metrics.StuckWork;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.replica.threads.Failures;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;

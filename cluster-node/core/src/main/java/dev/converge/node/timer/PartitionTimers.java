@@ -1,10 +1,10 @@
 package dev.converge.node.timer;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.engine.membership.ReplicaSet;
-import dev.converge.pekko.Partition;
-import dev.converge.pekko.peer.PeerStatus;
-import dev.converge.pekko.replication.ClockVote;
+import dev.converge.engine.internal.membership.ReplicaSet;
+import dev.converge.replica.Partition;
+import dev.converge.replica.peer.PeerStatus;
+import dev.converge.replica.clock.ClockVote;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

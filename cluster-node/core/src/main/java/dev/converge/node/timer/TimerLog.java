@@ -1,7 +1,7 @@
 package dev.converge.node.timer;
 
 import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.logging.Loggers;
+import dev.converge.replica.logging.Loggers;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;

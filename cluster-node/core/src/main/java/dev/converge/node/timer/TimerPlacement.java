@@ -1,6 +1,6 @@
 package dev.converge.node.timer;
 
-import dev.converge.pekko.region.Region;
+import dev.converge.replica.remote.Region;
 import java.util.Optional;
 
 /** Which partitions' timers a process fires: all on a node, and the assigned ones on a worker. */

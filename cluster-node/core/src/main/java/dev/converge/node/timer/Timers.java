@@ -1,16 +1,16 @@
 package dev.converge.node.timer;
 
-import dev.converge.node.config.TimerSettings;
-import dev.converge.node.index.IndexService;
+import dev.converge.node.config.internal.TimerSettings;
+import dev.converge.node.index.internal.IndexService;
 import dev.converge.node.metrics.AlarmKind;
 import dev.converge.node.metrics.StuckWork;
 import dev.converge.node.metrics.TimerMetrics;
-import dev.converge.pekko.Partition;
-import dev.converge.pekko.Partitions;
-import dev.converge.pekko.region.Region;
-import dev.converge.pekko.replication.ClockVote;
-import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.threads.ThreadScheduler;
+import dev.converge.replica.Partition;
+import dev.converge.replica.Partitions;
+import dev.converge.replica.remote.Region;
+import dev.converge.replica.clock.ClockVote;
+import dev.converge.replica.threads.Failures;
+import dev.converge.replica.threads.ThreadScheduler;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package dev.converge.node.timer;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.membership.codec.VersionedReader;
-import dev.converge.pekko.membership.codec.VersionedWriter;
-import dev.converge.pekko.replication.ClockVote;
+import dev.converge.replica.membership.codec.VersionedReader;
+import dev.converge.replica.membership.codec.VersionedWriter;
+import dev.converge.replica.clock.ClockVote;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -192,7 +192,7 @@ final class WriteTimes {
   /**
    * Reads what this node or another member has encoded. The other rows of the journal are late.
    *
-   * @throws dev.converge.pekko.types.WireException if the bytes are damaged
+   * @throws dev.converge.entity.internal.types.WireException if the bytes are damaged
    */
   static WriteTimes decode(byte[] bytes, VersionVector held) {
     return VersionedReader.read(

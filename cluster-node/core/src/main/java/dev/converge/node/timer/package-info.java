@@ -1,7 +1,9 @@
 /**
  * Fires the timers of entity types. A timer is an index on a due time in the state, so it has no
  * storage or replication of its own. {@code TimerQueue} and {@code TimerRules} decide; the other
- * classes read the index and run the commands. Not part of the API.
+ * classes read the index and run the commands.
+ *
+ * <p>This package is internal.
  */
 @NullMarked
 package dev.converge.node.timer;

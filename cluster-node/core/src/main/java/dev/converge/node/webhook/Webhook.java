@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
-import dev.converge.node.cluster.HttpCalls;
-import dev.converge.node.config.WebhookSettings;
-import dev.converge.node.entity.GuardedType;
+import dev.converge.node.cluster.internal.HttpCalls;
+import dev.converge.node.config.internal.WebhookSettings;
+import dev.converge.node.types.GuardedType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.CaCertificates;
-import dev.converge.pekko.entity.ChangeReceiver;
+import dev.converge.replica.entity.ChangeReceiver;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -1,6 +1,8 @@
 /**
  * Sends the changes of entities to HTTP receivers as signed CloudEvents. A webhook is a reaction,
- * so it has no progress, retries or alarms of its own. Not part of the API.
+ * so it has no progress, retries or alarms of its own.
+ *
+ * <p>This package is internal.
  */
 @NullMarked
 package dev.converge.node.webhook;

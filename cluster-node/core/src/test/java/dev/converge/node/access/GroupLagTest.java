@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.remote.Empty;
-import dev.converge.pekko.remote.Wire;
+import dev.converge.replica.remote.Empty;
+import dev.converge.replica.remote.Wire;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.node.entity.Document.Status;
+import dev.converge.entity.internal.builtin.Document.Status;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.Chain.Link;
-import dev.converge.pekko.wire.LogEntry;
-import dev.converge.pekko.wire.LogRow;
+import dev.converge.replica.wire.LogEntry;
+import dev.converge.replica.wire.LogRow;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

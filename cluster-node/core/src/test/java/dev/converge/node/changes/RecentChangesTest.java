@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.node.sync.gateway.SyncCursor;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.wire.LogEntry;
-import dev.converge.pekko.wire.LogRow;
+import dev.converge.replica.wire.LogEntry;
+import dev.converge.replica.wire.LogRow;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

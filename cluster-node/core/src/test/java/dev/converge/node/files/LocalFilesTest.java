@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.converge.crdt.platform.Sha256;
-import dev.converge.node.config.FileSettings;
+import dev.converge.crdt.internal.Sha256;
+import dev.converge.node.config.internal.FileSettings;
 import dev.converge.node.files.FileException.Reason;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityKey;

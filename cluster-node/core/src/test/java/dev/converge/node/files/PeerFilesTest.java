@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.pekko.EntityKey;
-import dev.converge.pekko.PeerQuestions;
-import dev.converge.pekko.replication.PeerException;
+import dev.converge.replica.PeerQuestions;
+import dev.converge.replica.replication.PeerException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package dev.converge.node.files;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.crdt.platform.Sha256;
-import dev.converge.node.config.FileSettings;
+import dev.converge.crdt.internal.Sha256;
+import dev.converge.node.config.internal.FileSettings;
 import dev.converge.pekko.EntityKey;
 import java.io.IOException;
 import java.nio.file.Path;

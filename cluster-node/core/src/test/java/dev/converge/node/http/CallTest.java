@@ -6,7 +6,7 @@ import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
-import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.replica.memory.MemoryBudget;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

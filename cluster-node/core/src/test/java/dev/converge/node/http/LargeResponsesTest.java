@@ -8,7 +8,7 @@ import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.Json;
-import dev.converge.node.json.LazyJson;
+import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.load.CallerScheduler;
 import dev.converge.node.security.access.Principal;

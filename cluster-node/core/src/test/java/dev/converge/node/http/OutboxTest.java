@@ -3,7 +3,7 @@ package dev.converge.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.load.CallerQuota;
-import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.replica.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.replication.ClockVote;
+import dev.converge.replica.clock.ClockVote;
 import java.util.HexFormat;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

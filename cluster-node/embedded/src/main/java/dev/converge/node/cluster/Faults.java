@@ -1,7 +1,11 @@
 package dev.converge.node.cluster;
 
+import dev.converge.node.cluster.internal.RegionFaults;
+
+import dev.converge.crdt.internal.InternalApi;
+
 import dev.converge.node.config.NodeConfig;
-import dev.converge.pekko.region.Region;
+import dev.converge.replica.remote.Region;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
@@ -35,14 +39,16 @@ public final class Faults {
   /** Makes a new set of names take effect. Guarded by this. */
   private Consumer<Set<String>> publisher = names -> published = Set.copyOf(names);
 
-  Faults(NodeConfig config, Supplier<Set<String>> peers) {
+  @InternalApi
+public Faults(NodeConfig config, Supplier<Set<String>> peers) {
     this.enabled = config.faultsEnabled();
     this.self = config.name();
     this.peers = peers;
   }
 
   /** Shares all later changes with the other workers of a region. */
-  synchronized RegionFaults shareWith(Region region) {
+  @InternalApi
+public synchronized RegionFaults shareWith(Region region) {
     RegionFaults shared = new RegionFaults(region, names -> published = names);
     shared.start();
     publisher = shared::change;
@@ -52,10 +58,9 @@ public final class Faults {
   /**
    * Also drops the traffic of the peers that a test harness currently blocks. {@link #heal} does
    * not affect them.
-   *
-   * <p>For Converge's own modules; not part of the API.
    */
-  public void follow(Predicate<String> isBlocked) {
+  @InternalApi
+public void follow(Predicate<String> isBlocked) {
     blocked = isBlocked;
   }
 

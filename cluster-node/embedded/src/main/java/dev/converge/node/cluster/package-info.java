@@ -1,6 +1,7 @@
 /**
- * A node's relation to its peers: finding them, reporting which are reachable, and simulating
- * partitions. Membership itself is the replica set, and all traffic uses the peer connections.
+ * Injected faults, for tests of clusters.
+ *
+ * <p>This package is part of the API.
  */
 @NullMarked
 package dev.converge.node.cluster;

@@ -1,5 +1,22 @@
 package dev.converge.node.config;
 
+import dev.converge.node.config.internal.AccessSettings;
+import dev.converge.node.config.internal.FileSettings;
+import dev.converge.node.config.internal.HttpAccess;
+import dev.converge.node.config.internal.IndexSettings;
+import dev.converge.node.config.internal.LifetimeSettings;
+import dev.converge.node.config.internal.NetworkConfig;
+import dev.converge.node.config.internal.PartitionSettings;
+import dev.converge.node.config.internal.PublicLinkSettings;
+import dev.converge.node.config.internal.ReferenceSettings;
+import dev.converge.node.config.internal.RegionSettings;
+import dev.converge.node.config.internal.RetirementSettings;
+import dev.converge.node.config.internal.Section;
+import dev.converge.node.config.internal.StorageKeys;
+import dev.converge.node.config.internal.TimerSettings;
+import dev.converge.node.config.internal.Utf8Files;
+import dev.converge.node.config.internal.WebhookSettings;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -15,8 +32,8 @@ import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
-import dev.converge.pekko.logging.Loggers;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.partition.PartitionLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

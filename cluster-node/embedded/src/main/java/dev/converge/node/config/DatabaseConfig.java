@@ -1,6 +1,6 @@
 package dev.converge.node.config;
 
-import dev.converge.pekko.journal.DatabaseAddress;
+import dev.converge.replica.journal.DatabaseAddress;
 
 /**
  * A node's database settings. Immutable.

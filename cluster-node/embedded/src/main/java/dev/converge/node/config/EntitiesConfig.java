@@ -1,5 +1,7 @@
 package dev.converge.node.config;
 
+import dev.converge.crdt.internal.InternalApi;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +35,8 @@ public record EntitiesConfig(
     Path plugins,
     Map<String, Levels> levels,
     List<String> crdtTypes) {
-  static final List<String> CRDT_TYPES =
+  @InternalApi
+public static final List<String> CRDT_TYPES =
       List.of("value", "text", "list", "claim", "ydoc", "lease", "escrow");
 
   /** Makes immutable copies of the collections. */

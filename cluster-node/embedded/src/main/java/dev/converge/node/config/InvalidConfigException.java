@@ -1,5 +1,7 @@
 package dev.converge.node.config;
 
+import dev.converge.crdt.internal.InternalApi;
+
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -13,7 +15,8 @@ public final class InvalidConfigException extends Exception {
   /** Serialised forms of exceptions are not used; the list is for callers in this JVM. */
   private final transient List<Problem> problems;
 
-  InvalidConfigException(String source, List<Problem> problems) {
+  @InternalApi
+public InvalidConfigException(String source, List<Problem> problems) {
     super(
         source
             + " is not a valid configuration:"

@@ -1,5 +1,7 @@
 package dev.converge.node.config;
 
+import dev.converge.node.config.internal.Section;
+
 import dev.converge.node.security.template.ScopeTemplates;
 import java.net.URI;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package dev.converge.node.config;
 
+import dev.converge.node.config.internal.Section;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;

@@ -1,6 +1,8 @@
 package dev.converge.node.config;
 
-import dev.converge.edge.mqtt.Broker;
+import dev.converge.node.config.internal.Section;
+
+import dev.converge.edge.internal.mqtt.Broker;
 import java.nio.file.Path;
 import java.util.Optional;
 

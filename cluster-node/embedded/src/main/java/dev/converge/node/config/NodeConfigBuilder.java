@@ -1,5 +1,9 @@
 package dev.converge.node.config;
 
+import dev.converge.node.config.internal.HttpAccess;
+
+import dev.converge.crdt.internal.InternalApi;
+
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
@@ -65,7 +69,8 @@ public final class NodeConfigBuilder {
     this.drainTime = from.drainTime();
   }
 
-  NodeConfigBuilder name(String other) {
+  @InternalApi
+public NodeConfigBuilder name(String other) {
     this.name = other;
     return this;
   }

@@ -1,5 +1,7 @@
 package dev.converge.node.config;
 
+import dev.converge.node.config.internal.Section;
+
 /**
  * The content of trace spans. The standard OpenTelemetry environment variables control whether and
  * where spans are exported. Immutable.

@@ -1,8 +1,8 @@
 package dev.converge.node.derived;
 
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.DatabaseFile;
-import dev.converge.pekko.logging.Loggers;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.DatabaseFile;
+import dev.converge.replica.logging.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.converge.node.derived;
 
-import dev.converge.pekko.journal.JournalGroup;
-import dev.converge.pekko.journal.Tables;
+import dev.converge.replica.journal.JournalGroup;
+import dev.converge.replica.journal.Tables;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

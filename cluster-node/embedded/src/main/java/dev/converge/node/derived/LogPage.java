@@ -1,7 +1,7 @@
 package dev.converge.node.derived;
 
-import dev.converge.pekko.wire.LogEntry;
-import dev.converge.pekko.wire.LogRow;
+import dev.converge.replica.wire.LogEntry;
+import dev.converge.replica.wire.LogRow;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

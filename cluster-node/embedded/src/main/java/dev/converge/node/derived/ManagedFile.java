@@ -1,7 +1,7 @@
 package dev.converge.node.derived;
 
-import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.logging.Loggers;
+import dev.converge.replica.journal.JournalException;
+import dev.converge.replica.logging.Loggers;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package dev.converge.node.derived;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.entity.StateReader.Reading;
-import dev.converge.pekko.types.Keys;
-import dev.converge.pekko.wire.LogEntry;
-import dev.converge.pekko.wire.LogRow;
+import dev.converge.replica.entity.StateReader.Reading;
+import dev.converge.entity.internal.types.Keys;
+import dev.converge.replica.wire.LogEntry;
+import dev.converge.replica.wire.LogRow;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

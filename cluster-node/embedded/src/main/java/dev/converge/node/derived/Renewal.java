@@ -2,9 +2,9 @@ package dev.converge.node.derived;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.journal.RemovedTail;
-import dev.converge.pekko.membership.Handover;
+import dev.converge.replica.journal.JournalDatabase;
+import dev.converge.replica.journal.RemovedTail;
+import dev.converge.replica.membership.suspension.Handover;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -11,7 +11,7 @@
  * IndexHandover    passes a file to the partition's next host
  * </pre>
  *
- * <p>For Converge's own modules; not part of the API.
+ * <p>This package is internal.
  */
 @NullMarked
 package dev.converge.node.derived;

@@ -1,8 +1,15 @@
 package dev.converge.node.entity;
 
+import dev.converge.entity.internal.builtin.CounterType;
+import dev.converge.entity.internal.builtin.DocumentPolicy;
+import dev.converge.entity.internal.builtin.DocumentType;
+import dev.converge.node.types.Plugins;
+
+import dev.converge.crdt.internal.InternalApi;
+
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
-import dev.converge.pekko.logging.Loggers;
+import dev.converge.replica.logging.Loggers;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +29,8 @@ public final class ReadyMadeTypes {
   private static final Logger LOG = Loggers.of(ReadyMadeTypes.class);
   private static final int MAX_FAILURES = 1_000;
 
-  static final List<HostedType<?, ?, ?>> BUILT_IN = List.of(new CounterType(), new CartType());
+  @InternalApi
+public static final List<HostedType<?, ?, ?>> BUILT_IN = List.of(new CounterType(), new CartType());
 
   private ReadyMadeTypes() {}
 
@@ -74,7 +82,8 @@ public final class ReadyMadeTypes {
     return List.copyOf(types.values());
   }
 
-  static DocumentPolicy policy(DocumentTypeConfig rules) {
+  @InternalApi
+public static DocumentPolicy policy(DocumentTypeConfig rules) {
     boolean isLinearizable = rules.resolver() == NodeConfig.Resolver.LINEARIZABLE;
     return new DocumentPolicy(
         isLinearizable

@@ -1,5 +1,7 @@
 package dev.converge.node.extension;
 
+import dev.converge.crdt.internal.InternalApi;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.ConvergeNode;
@@ -11,8 +13,8 @@ import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.RunningNode;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.node.store.binding.EntitiesBinding;
-import dev.converge.pekko.threads.Daemon;
+import dev.converge.node.store.internal.binding.EntitiesBinding;
+import dev.converge.replica.threads.Daemon;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -116,7 +118,8 @@ public final class Converge implements Extension {
     return extension;
   }
 
-  static void startIfAbsent(ClassicActorSystemProvider system) {
+  @InternalApi
+public static void startIfAbsent(ClassicActorSystemProvider system) {
     ID.get(system).launch(NodeBuilder::startRestarting);
   }
 

@@ -1,7 +1,7 @@
 package dev.converge.node.health;
 
-import dev.converge.pekko.logging.Loggers;
-import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.memory.MemoryBudget;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;

@@ -1,13 +1,21 @@
 package dev.converge.node.index;
 
+import dev.converge.node.index.internal.IndexKeys;
+import dev.converge.node.index.internal.KeyColumns;
+import dev.converge.node.index.internal.KeyRange;
+import dev.converge.node.index.internal.TextQuery;
+import dev.converge.node.index.internal.TextRank;
+
+import dev.converge.crdt.internal.InternalApi;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
-import dev.converge.node.config.IndexColumn;
-import dev.converge.node.index.KeyRange.Position;
+import dev.converge.node.config.internal.IndexColumn;
+import dev.converge.node.index.internal.KeyRange.Position;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.remote.Wire;
+import dev.converge.replica.remote.Wire;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * the JSON type of that bound, except that {@code above(null)} selects every other value.
  */
 public final class IndexQuery {
-  static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+  @InternalApi
+public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
   private static final int MAX_LIMIT = 1_000;
 
@@ -216,7 +225,8 @@ public final class IndexQuery {
    * @param paths the columns of the index
    * @throws IllegalArgumentException if the query needs more columns
    */
-  KeyRange range(List<String> paths) {
+  @InternalApi
+public KeyRange range(List<String> paths) {
     int needed = parts.equalColumns + (parts.lower == null && parts.upper == null ? 0 : 1);
     if (parts.text != null || IndexColumn.areText(paths)) {
       checkSearch(paths, needed);
@@ -280,7 +290,8 @@ public final class IndexQuery {
    * Returns the cursor after an entry. That of a search identifies it, since its order depends on
    * it.
    */
-  String cursorAfter(Position entry) {
+  @InternalApi
+public String cursorAfter(Position entry) {
     return new Position(entry.key(), entry.id() + mark()).cursor();
   }
 
@@ -292,53 +303,65 @@ public final class IndexQuery {
   }
 
   /** Returns the part of a range that follows the cursor. */
-  KeyRange remaining(KeyRange range) {
+  @InternalApi
+public KeyRange remaining(KeyRange range) {
     Position cursor = parts.cursor;
     return cursor == null ? range : range.following(cursor, parts.isDescending);
   }
 
-  String index() {
+  @InternalApi
+public String index() {
     return index;
   }
 
-  @Nullable TextQuery text() {
+  @InternalApi
+public @Nullable TextQuery text() {
     return parts.text;
   }
 
-  @Nullable Position after() {
+  @InternalApi
+public @Nullable Position after() {
     return parts.cursor;
   }
 
-  boolean isDescending() {
+  @InternalApi
+public boolean isDescending() {
     return parts.isDescending;
   }
 
-  Comparator<Position> order() {
+  @InternalApi
+public Comparator<Position> order() {
     return parts.isDescending ? Position.ORDER.reversed() : Position.ORDER;
   }
 
-  int maxHits() {
+  @InternalApi
+public int maxHits() {
     return parts.limit;
   }
 
-  List<String> idPrefixes() {
+  @InternalApi
+public List<String> idPrefixes() {
     return parts.prefixes;
   }
 
-  boolean hasStates() {
+  @InternalApi
+public boolean hasStates() {
     return parts.hasStates;
   }
 
-  @Nullable SessionToken token() {
+  @InternalApi
+public @Nullable SessionToken token() {
     return parts.session;
   }
 
-  Duration timeout() {
+  @InternalApi
+public Duration timeout() {
     return Objects.requireNonNullElse(parts.timeout, DEFAULT_TIMEOUT);
   }
 
   /** Writes the query for another worker, and returns {@code out}. */
-  BinaryWriter writeTo(BinaryWriter out) {
+  @InternalApi
+public BinaryWriter writeTo(BinaryWriter out) {
     // A search has no equal values and takes their place.
     TextQuery text = parts.text;
     out.writeString(index)
@@ -371,7 +394,8 @@ public final class IndexQuery {
   }
 
   /** Reads what {@link #writeTo} wrote. */
-  static IndexQuery read(BinaryReader in) {
+  @InternalApi
+public static IndexQuery read(BinaryReader in) {
     String index = in.readString();
     Parts parts = new Parts();
     byte[] equal = in.readBytes();

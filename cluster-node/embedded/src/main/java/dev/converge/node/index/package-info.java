@@ -19,6 +19,8 @@
  * TextTables, TextReads the SQL of a text index
  * Totals, KeyColumns    aggregates, from decoded keys
  * </pre>
+ *
+ * <p>This package is part of the API.
  */
 @NullMarked
 package dev.converge.node.index;

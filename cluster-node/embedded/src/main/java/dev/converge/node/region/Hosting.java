@@ -4,8 +4,6 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The partitions of a worker, as its cluster places them. Thread-safe; nothing blocks.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public interface Hosting {
   /** Opens a partition in the background, and opens it again whenever it fails. */

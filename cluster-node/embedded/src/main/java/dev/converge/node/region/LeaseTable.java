@@ -14,8 +14,6 @@ import java.util.Set;
 /**
  * The leases of a region on one database server, timed by that server's clock. The table is in the
  * connection's current schema. The lease of a partition is on the server that stores it.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public final class LeaseTable {
   /** How long a lease lasts without renewal, unless a test shortens it. */

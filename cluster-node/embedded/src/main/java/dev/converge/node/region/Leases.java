@@ -1,9 +1,9 @@
 package dev.converge.node.region;
 
-import dev.converge.node.config.TimeFactor;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.logging.Loggers;
-import dev.converge.pekko.threads.Scheduler;
+import dev.converge.node.config.internal.TimeFactor;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.threads.Scheduler;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -26,8 +26,6 @@ import org.slf4j.Logger;
  * The leases that a worker holds on one database server. One statement renews them all. A lease
  * counts as valid here from before the statement that granted it, by the monotonic clock, so it
  * ends here before the server grants it to another worker. Thread-safe.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public final class Leases implements AutoCloseable {
   private static final Logger LOG = Loggers.of(Leases.class);

@@ -1,15 +1,15 @@
 package dev.converge.node.region;
 
-import dev.converge.node.config.TimeFactor;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.FencedException;
-import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.journal.JournalGroup;
-import dev.converge.pekko.journal.JournalLease;
-import dev.converge.pekko.journal.Servers;
-import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.threads.Scheduler;
-import dev.converge.pekko.threads.ThreadScheduler;
+import dev.converge.node.config.internal.TimeFactor;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.FencedException;
+import dev.converge.replica.journal.JournalException;
+import dev.converge.replica.journal.JournalGroup;
+import dev.converge.replica.journal.JournalLease;
+import dev.converge.replica.journal.Servers;
+import dev.converge.replica.partition.PartitionLayout;
+import dev.converge.replica.threads.Scheduler;
+import dev.converge.replica.threads.ThreadScheduler;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -36,8 +36,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The leases of the partitions that a worker hosts. Cluster Sharding decides where a partition
  * belongs; its lease keeps a worker that has missed such a decision from serving it. Thread-safe.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public final class PartitionLeases implements JournalLease, AutoCloseable {
   /** A partition's lease also covers the schemas of its former and next incarnations. */

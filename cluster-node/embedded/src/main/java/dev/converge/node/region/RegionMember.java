@@ -2,15 +2,13 @@ package dev.converge.node.region;
 
 import com.typesafe.config.Config;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.pekko.region.Region;
+import dev.converge.replica.remote.Region;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * A worker's membership in the Pekko cluster of its region. Thread-safe.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public interface RegionMember extends Region, AutoCloseable {
   /** Present among the settings of {@link #join} if the actor system runs no application code. */

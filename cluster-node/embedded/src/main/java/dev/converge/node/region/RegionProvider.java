@@ -1,13 +1,13 @@
 package dev.converge.node.region;
 
 import com.typesafe.config.Config;
-import dev.converge.node.config.RegionSettings;
-import dev.converge.node.config.TimeFactor;
-import dev.converge.node.lifecycle.OptionalLibrary;
+import dev.converge.node.config.internal.RegionSettings;
+import dev.converge.node.config.internal.TimeFactor;
+import dev.converge.node.lifecycle.internal.OptionalLibrary;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.threads.Scheduler;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.partition.PartitionLayout;
+import dev.converge.replica.threads.Scheduler;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -16,8 +16,6 @@ import java.util.function.Supplier;
 /**
  * The service that {@code converge-sharding} provides, so that the core does not depend on Cluster
  * Sharding.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public interface RegionProvider {
   /**

@@ -1,9 +1,9 @@
 package dev.converge.node.region;
 
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.Servers;
-import dev.converge.pekko.logging.Loggers;
-import dev.converge.pekko.postgres.SessionLimits;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.Servers;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.postgres.SessionLimits;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -14,8 +14,6 @@ import org.slf4j.Logger;
 /**
  * One connection to a database server, which is opened again after a failure. It belongs to no
  * pool, so that load cannot delay the renewal of a lease. Thread-safe.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public final class ServerConnection implements AutoCloseable {
   private static final Logger LOG = Loggers.of(ServerConnection.class);

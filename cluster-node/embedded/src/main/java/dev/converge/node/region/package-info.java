@@ -1,4 +1,8 @@
-/** What a worker needs from the module that clusters it, and the leases that fence it. */
+/**
+ * What a worker needs from the module that clusters it, and the leases that fence it.
+ *
+ * <p>This package is internal.
+ */
 @NullMarked
 package dev.converge.node.region;
 

@@ -1,7 +1,7 @@
 package dev.converge.node.security;
 
-import dev.converge.pekko.platform.DurableFiles;
-import dev.converge.pekko.platform.PrivateFiles;
+import dev.converge.entity.internal.platform.DurableFiles;
+import dev.converge.entity.internal.platform.PrivateFiles;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;

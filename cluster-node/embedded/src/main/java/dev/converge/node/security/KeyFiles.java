@@ -1,7 +1,7 @@
 package dev.converge.node.security;
 
 import dev.converge.node.config.TlsConfig;
-import dev.converge.node.config.Utf8Files;
+import dev.converge.node.config.internal.Utf8Files;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -29,8 +29,6 @@ import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
 /**
  * A certificate, its key and the trusted CA certificates, read from PEM files and validated
  * together, so that a half-rotated set is rejected.
- *
- * <p>For Converge's own modules; not part of the API.
  *
  * @param chain the certificate, then its intermediate certificates
  * @param key its private key

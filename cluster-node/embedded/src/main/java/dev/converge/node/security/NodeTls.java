@@ -1,11 +1,11 @@
 package dev.converge.node.security;
 
 import com.typesafe.config.Config;
-import dev.converge.crdt.platform.ConfiguredPath;
+import dev.converge.crdt.internal.ConfiguredPath;
 import dev.converge.node.config.TlsConfig;
 import dev.converge.node.security.WatchedKeys.Keys;
-import dev.converge.pekko.connection.ConnectionTls;
-import dev.converge.pekko.logging.Loggers;
+import dev.converge.replica.connection.ConnectionTls;
+import dev.converge.replica.logging.Loggers;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.converge.node.security;
 
 import dev.converge.node.config.TlsConfig;
-import dev.converge.pekko.logging.Loggers;
+import dev.converge.replica.logging.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

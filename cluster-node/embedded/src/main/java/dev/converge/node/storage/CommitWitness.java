@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.journal.TableCommits;
-import dev.converge.pekko.logging.Loggers;
-import dev.converge.pekko.platform.PrivateFiles;
+import dev.converge.replica.journal.TableCommits;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.entity.internal.platform.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -24,8 +24,6 @@ import org.slf4j.Logger;
  * beside it. A restored disk snapshot keeps a server's timeline, and a file without its write-ahead
  * log looks intact, so only a record outside the database shows that commits are missing. The file
  * may lag behind the journal, or be lost: it never holds data. Thread-safe.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public final class CommitWitness {
   private static final Logger LOG = Loggers.of(CommitWitness.class);

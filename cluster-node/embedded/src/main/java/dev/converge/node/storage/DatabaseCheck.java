@@ -1,15 +1,15 @@
 package dev.converge.node.storage;
 
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.RegionSettings;
+import dev.converge.node.config.internal.RegionSettings;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.journal.JournalGroup;
-import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.threads.Daemon;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.JournalException;
+import dev.converge.replica.journal.JournalGroup;
+import dev.converge.replica.partition.PartitionId;
+import dev.converge.replica.partition.PartitionLayout;
+import dev.converge.replica.threads.Daemon;
+import dev.converge.replica.threads.Failures;
 import java.nio.file.Files;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -27,8 +27,6 @@ import java.util.stream.IntStream;
  * The check of the PostgreSQL servers of a node or a worker, at startup and for {@code config
  * --check}. It changes nothing, asks all servers at once, and blocks for 15 seconds at most.
  * Embedded databases have no findings.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public final class DatabaseCheck {
   private static final Duration LIMIT = Duration.ofSeconds(15);

@@ -1,15 +1,13 @@
 package dev.converge.node.storage;
 
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.pekko.logging.Loggers;
+import dev.converge.replica.logging.Loggers;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 
 /**
  * A result of the {@link DatabaseCheck}.
- *
- * <p>For Converge's own modules; not part of the API.
  *
  * @param text the object, the cause and the remedy, without credentials
  */

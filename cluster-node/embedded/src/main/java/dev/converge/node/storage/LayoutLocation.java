@@ -1,10 +1,10 @@
 package dev.converge.node.storage;
 
 import dev.converge.node.config.NodeConfig;
-import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.journal.JournalGroup;
-import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.journal.JournalException;
+import dev.converge.replica.journal.JournalGroup;
+import dev.converge.replica.partition.PartitionId;
+import dev.converge.replica.partition.PartitionLayout;
 import java.util.Optional;
 
 /**

@@ -2,10 +2,10 @@ package dev.converge.node.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.JournalGroup;
-import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.JournalGroup;
+import dev.converge.replica.partition.PartitionId;
+import dev.converge.replica.partition.PartitionLayout;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.converge.node.storage;
 
 import dev.converge.node.region.LeaseTable;
-import dev.converge.pekko.journal.BaseSchema;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.Servers;
-import dev.converge.pekko.membership.CopiedJournal;
-import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.postgres.SessionLimits;
+import dev.converge.replica.journal.BaseSchema;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.Servers;
+import dev.converge.replica.membership.loss.CopiedJournal;
+import dev.converge.replica.partition.PartitionId;
+import dev.converge.replica.postgres.SessionLimits;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -1,12 +1,12 @@
 package dev.converge.node.storage;
 
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.RegionSettings;
-import dev.converge.node.lifecycle.DataFolderLock;
+import dev.converge.node.config.internal.RegionSettings;
+import dev.converge.node.lifecycle.internal.DataFolderLock;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.LeaseTable;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.partition.PartitionLayout;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

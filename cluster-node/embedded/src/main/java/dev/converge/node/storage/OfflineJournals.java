@@ -1,11 +1,11 @@
 package dev.converge.node.storage;
 
 import dev.converge.node.config.NodeConfig;
-import dev.converge.pekko.ReplicaHome;
-import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.journal.JournalGroup;
-import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.lifecycle.ReplicaHome;
+import dev.converge.replica.journal.JournalDatabase;
+import dev.converge.replica.journal.JournalGroup;
+import dev.converge.replica.partition.PartitionId;
+import dev.converge.replica.partition.PartitionLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -28,7 +28,7 @@ final class OfflineJournals implements AutoCloseable {
   /**
    * Opens all journals or none. Call {@link StoredLayout#require} first.
    *
-   * @throws dev.converge.pekko.journal.JournalException if one cannot be opened
+   * @throws dev.converge.replica.journal.JournalException if one cannot be opened
    */
   static OfflineJournals open(NodeConfig node, PartitionLayout layout, Opener opener) {
     Incarnations incarnations = new Incarnations(System::currentTimeMillis);

@@ -1,22 +1,22 @@
 package dev.converge.node.storage;
 
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.RegionSettings;
+import dev.converge.node.config.internal.RegionSettings;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NodeClock;
-import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.journal.JournalGroup;
-import dev.converge.pekko.migration.JdbcOldEvents;
-import dev.converge.pekko.migration.JournalTarget;
-import dev.converge.pekko.migration.Migration;
+import dev.converge.replica.journal.JournalDatabase;
+import dev.converge.replica.journal.JournalGroup;
+import dev.converge.replica.migration.JdbcOldEvents;
+import dev.converge.replica.migration.JournalTarget;
+import dev.converge.replica.migration.Migration;
 import dev.converge.pekko.migration.MigrationAdapter;
-import dev.converge.pekko.migration.MigrationProgress;
-import dev.converge.pekko.migration.MigrationTarget;
+import dev.converge.replica.migration.MigrationProgress;
+import dev.converge.replica.migration.MigrationTarget;
 import dev.converge.pekko.migration.OldEvent;
-import dev.converge.pekko.migration.OldEvents;
-import dev.converge.pekko.migration.ReplicatedMigration;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.migration.OldEvents;
+import dev.converge.replica.migration.ReplicatedMigration;
+import dev.converge.replica.partition.PartitionLayout;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class OfflineMigration {
    * @param progress is told after each page
    * @return what was done
    * @throws StartupException if the node runs, or its database cannot be opened
-   * @throws dev.converge.pekko.migration.MigrationException if it cannot go on; what was done
+   * @throws dev.converge.replica.migration.MigrationException if it cannot go on; what was done
    *     stays, and it can be run again
    * @throws InterruptedException if the thread is interrupted; it can be run again
    */

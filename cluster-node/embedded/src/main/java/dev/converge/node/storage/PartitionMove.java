@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.region.LeaseTable;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.partition.PartitionId;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.JournalException;
+import dev.converge.replica.partition.PartitionId;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -18,8 +18,6 @@ import java.util.function.Consumer;
  * and can be repeated, so the same command resumes an interrupted move. Nothing is ever deleted.
  *
  * <p>All methods block, and throw a {@link JournalException} that says what to do.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public final class PartitionMove {
   /** The owner of the lease of a partition that is moving, or has moved away. */

@@ -1,9 +1,9 @@
 package dev.converge.node.storage;
 
-import dev.converge.pekko.journal.BaseSchema;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.JournalGroup;
-import dev.converge.pekko.partition.PartitionId;
+import dev.converge.replica.journal.BaseSchema;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.JournalGroup;
+import dev.converge.replica.partition.PartitionId;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

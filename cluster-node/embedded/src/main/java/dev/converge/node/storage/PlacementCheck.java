@@ -1,9 +1,9 @@
 package dev.converge.node.storage;
 
 import dev.converge.node.config.NodeConfig;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.partition.PartitionId;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.JournalException;
+import dev.converge.replica.partition.PartitionId;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,10 +1,10 @@
 package dev.converge.node.storage;
 
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.RegionSettings;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.partition.PartitionId;
+import dev.converge.node.config.internal.RegionSettings;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.JournalException;
+import dev.converge.replica.partition.PartitionId;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -13,8 +13,6 @@ import java.util.Optional;
 /**
  * The change of a server's address in the {@link Placement} of a stopped region. It never connects
  * to the old address, and changes no partition's data, so the reverse change undoes it.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public final class Readdressing {
   private final String region;

@@ -1,21 +1,19 @@
 package dev.converge.node.storage;
 
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.RegionSettings;
+import dev.converge.node.config.internal.RegionSettings;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.journal.JournalGroup;
-import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.JournalException;
+import dev.converge.replica.journal.JournalGroup;
+import dev.converge.replica.partition.PartitionId;
+import dev.converge.replica.partition.PartitionLayout;
 import java.util.List;
 
 /**
  * The database servers of a region, and which of them stores each partition. Except for {@link
  * #first}, the methods block on the first server, and throw a {@link JournalException} if it does
  * not respond.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public final class RegionDatabases {
   private RegionDatabases() {}

@@ -1,12 +1,12 @@
 package dev.converge.node.storage;
 
-import dev.converge.pekko.journal.BaseSchema;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.journal.Servers;
-import dev.converge.pekko.logging.Loggers;
-import dev.converge.pekko.postgres.SessionLimits;
-import dev.converge.pekko.threads.ThreadScheduler;
+import dev.converge.replica.journal.BaseSchema;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.JournalException;
+import dev.converge.replica.journal.Servers;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.postgres.SessionLimits;
+import dev.converge.replica.threads.ThreadScheduler;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -1,16 +1,16 @@
 package dev.converge.node.storage;
 
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.RegionSettings;
+import dev.converge.node.config.internal.RegionSettings;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.LeaseTable;
-import dev.converge.node.store.bucket.Buckets;
-import dev.converge.pekko.journal.BaseSchema;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.Servers;
-import dev.converge.pekko.membership.CopiedJournal;
-import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.node.store.internal.bucket.Buckets;
+import dev.converge.replica.journal.BaseSchema;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.Servers;
+import dev.converge.replica.membership.loss.CopiedJournal;
+import dev.converge.replica.partition.PartitionId;
+import dev.converge.replica.partition.PartitionLayout;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HexFormat;

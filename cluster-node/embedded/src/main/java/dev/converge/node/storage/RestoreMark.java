@@ -2,13 +2,13 @@ package dev.converge.node.storage;
 
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.journal.JournalGroup;
-import dev.converge.pekko.journal.tables.UnfinishedRestore;
-import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.replica.journal.JournalDatabase;
+import dev.converge.replica.journal.JournalException;
+import dev.converge.replica.journal.JournalGroup;
+import dev.converge.replica.journal.tables.UnfinishedRestore;
+import dev.converge.replica.partition.PartitionId;
+import dev.converge.replica.partition.PartitionLayout;
+import dev.converge.replica.threads.Failures;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 

@@ -1,9 +1,9 @@
 package dev.converge.node.storage;
 
-import dev.converge.pekko.journal.BaseSchema;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.Servers;
-import dev.converge.pekko.postgres.Connector;
+import dev.converge.replica.journal.BaseSchema;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.Servers;
+import dev.converge.replica.postgres.Connector;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

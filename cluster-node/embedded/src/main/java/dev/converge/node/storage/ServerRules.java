@@ -1,8 +1,8 @@
 package dev.converge.node.storage;
 
-import dev.converge.pekko.journal.BaseSchema;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.journal.BaseSchema;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.partition.PartitionLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,11 +1,11 @@
 package dev.converge.node.storage;
 
-import dev.converge.pekko.journal.BaseSchema;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.journal.JournalGroup;
-import dev.converge.pekko.journal.Servers;
-import dev.converge.pekko.partition.PartitionId;
+import dev.converge.replica.journal.BaseSchema;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.JournalException;
+import dev.converge.replica.journal.JournalGroup;
+import dev.converge.replica.journal.Servers;
+import dev.converge.replica.partition.PartitionId;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -6,9 +6,9 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.journal.JournalException;
+import dev.converge.replica.partition.PartitionId;
+import dev.converge.replica.partition.PartitionLayout;
 import java.util.Optional;
 import java.util.stream.IntStream;
 

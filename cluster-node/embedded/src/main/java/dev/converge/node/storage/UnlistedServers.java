@@ -1,7 +1,7 @@
 package dev.converge.node.storage;
 
 import dev.converge.node.region.LeaseTable;
-import dev.converge.pekko.journal.DatabaseAddress;
+import dev.converge.replica.journal.DatabaseAddress;
 import java.util.List;
 
 /**

@@ -1,4 +1,8 @@
-/** Opens a node's databases, for a running node and for offline tools. Internal. */
+/**
+ * Opens a node's databases, for a running node and for offline tools. Internal.
+ *
+ * <p>This package is internal.
+ */
 @NullMarked
 package dev.converge.node.storage;
 

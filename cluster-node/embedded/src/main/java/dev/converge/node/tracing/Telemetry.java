@@ -1,7 +1,7 @@
 package dev.converge.node.tracing;
 
-import dev.converge.node.lifecycle.OptionalLibrary;
-import dev.converge.pekko.logging.Loggers;
+import dev.converge.node.lifecycle.internal.OptionalLibrary;
+import dev.converge.replica.logging.Loggers;
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.OpenTelemetry;
 import java.lang.reflect.Field;

@@ -1,4 +1,8 @@
-/** The export of a node's spans. */
+/**
+ * The export of a node's spans.
+ *
+ * <p>This package is internal.
+ */
 @NullMarked
 package dev.converge.node.tracing;
 

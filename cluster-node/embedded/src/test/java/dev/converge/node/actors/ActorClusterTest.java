@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.converge.pekko.PeerQuestions;
+import dev.converge.replica.PeerQuestions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,7 @@
 package dev.converge.node.config;
 
+import dev.converge.node.config.internal.HttpAccess;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;

@@ -3,7 +3,7 @@ package dev.converge.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.cluster.Exposure;
+import dev.converge.node.cluster.internal.Exposure;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

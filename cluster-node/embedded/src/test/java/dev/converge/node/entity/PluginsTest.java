@@ -1,5 +1,7 @@
 package dev.converge.node.entity;
 
+import dev.converge.node.types.Plugins;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;

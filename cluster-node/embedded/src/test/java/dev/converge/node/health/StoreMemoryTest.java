@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.Key;
-import dev.converge.node.store.LocalStore;
-import dev.converge.node.store.StoreExpiry;
-import dev.converge.node.store.StoreLimits;
+import dev.converge.node.store.internal.LocalStore;
+import dev.converge.node.store.internal.StoreExpiry;
+import dev.converge.node.store.internal.StoreLimits;
 import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Subscriptions;
+import dev.converge.node.store.internal.Subscriptions;
 import dev.converge.node.store.Writer;
-import dev.converge.node.store.bucket.Buckets;
+import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.pekko.NodeClock;
-import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.replica.memory.MemoryBudget;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 

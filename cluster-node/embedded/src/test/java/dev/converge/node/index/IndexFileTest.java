@@ -1,6 +1,15 @@
 package dev.converge.node.index;
 
-import static dev.converge.node.index.Values.json;
+import dev.converge.node.index.internal.EntityEntries;
+import dev.converge.node.index.internal.IndexDefinition;
+import dev.converge.node.index.internal.IndexFile;
+import dev.converge.node.index.internal.IndexKeys;
+import dev.converge.node.index.internal.IndexReads;
+import dev.converge.node.index.internal.IndexedType;
+import dev.converge.node.index.internal.KeyRange;
+import dev.converge.node.index.internal.Values;
+
+import static dev.converge.node.index.internal.Values.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,17 +20,17 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.derived.Renewal;
-import dev.converge.node.entity.ListType;
-import dev.converge.node.index.KeyRange.Position;
+import dev.converge.entity.internal.builtin.ListType;
+import dev.converge.node.index.internal.KeyRange.Position;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.StoredStates;
-import dev.converge.pekko.entity.StateReader.Reading;
-import dev.converge.pekko.journal.JournalGroup;
-import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.sql.IdOrder;
+import dev.converge.entity.internal.StoredStates;
+import dev.converge.replica.entity.StateReader.Reading;
+import dev.converge.replica.journal.JournalGroup;
+import dev.converge.replica.partition.PartitionLayout;
+import dev.converge.replica.sql.IdOrder;
 import java.nio.file.Path;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -41,7 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The file and its queries against a plain scan. The states are JSON trees. */
-class IndexFileTest {
+public class IndexFileTest {
   static final ReplicaId SELF = new ReplicaId("a", 1);
   private static final EntityType<?, ?, ?> TYPE = new ListType().type();
   private static final IndexDefinition PAIR = index("pair", "a", "b");
@@ -88,7 +97,7 @@ class IndexFileTest {
     group.close();
   }
 
-  static IndexDefinition index(String name, String... paths) {
+  public static IndexDefinition index(String name, String... paths) {
     List<EntityType<?, ?, ?>> types = List.of(TYPE);
     return IndexDefinition.declared(
             Map.of(TYPE.name(), Map.of(name, List.of(paths))), types, List.of())

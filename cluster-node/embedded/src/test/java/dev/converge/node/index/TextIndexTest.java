@@ -1,5 +1,15 @@
 package dev.converge.node.index;
 
+import dev.converge.node.index.internal.EntityEntries;
+import dev.converge.node.index.internal.IndexDefinition;
+import dev.converge.node.index.internal.IndexFile;
+import dev.converge.node.index.internal.IndexReads;
+import dev.converge.node.index.internal.IndexedType;
+import dev.converge.node.index.internal.TextQuery;
+import dev.converge.node.index.internal.TextRank;
+import dev.converge.node.index.internal.TextReads;
+import dev.converge.node.index.internal.Words;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,11 +22,11 @@ import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.derived.Renewal;
 import dev.converge.node.index.IndexQuery.Match;
-import dev.converge.node.index.KeyRange.Position;
+import dev.converge.node.index.internal.KeyRange.Position;
 import dev.converge.node.json.Json;
-import dev.converge.pekko.entity.StateReader.Reading;
-import dev.converge.pekko.journal.JournalGroup;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.entity.StateReader.Reading;
+import dev.converge.replica.journal.JournalGroup;
+import dev.converge.replica.partition.PartitionLayout;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.journal.TableCommits;
+import dev.converge.replica.journal.TableCommits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.pekko.ReplicaHome;
-import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.journal.JournalGroup;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.lifecycle.ReplicaHome;
+import dev.converge.replica.journal.JournalException;
+import dev.converge.replica.journal.JournalGroup;
+import dev.converge.replica.partition.PartitionLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

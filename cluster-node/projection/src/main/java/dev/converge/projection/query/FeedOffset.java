@@ -2,7 +2,7 @@ package dev.converge.projection.query;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.pekko.feed.FeedCursor;
-import dev.converge.pekko.feed.MergedRows;
+import dev.converge.replica.feed.rows.MergedRows;
 import java.util.Objects;
 import org.apache.pekko.persistence.query.Offset;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ public final class FeedOffset extends Offset {
   /**
    * Creates an offset.
    *
-   * @param isProvisional see {@link dev.converge.pekko.feed.MergedRows#recounting}
+   * @param isProvisional see {@link dev.converge.replica.feed.rows.MergedRows#recounting}
    * @param endsTime whether no wanted event follows that has the cursor's time
    */
   FeedOffset(FeedCursor cursor, boolean isProvisional, boolean endsTime) {

@@ -8,7 +8,7 @@ import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.FinalFeed.FeedEvent;
 import dev.converge.pekko.FinalFeed.Result;
 import dev.converge.pekko.FirstStates;
-import dev.converge.pekko.types.Keys;
+import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

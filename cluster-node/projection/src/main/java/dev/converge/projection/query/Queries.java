@@ -2,12 +2,12 @@ package dev.converge.projection.query;
 
 import com.typesafe.config.Config;
 import dev.converge.engine.fold.Folded;
-import dev.converge.node.store.binding.EntitiesBinding;
+import dev.converge.node.store.internal.binding.EntitiesBinding;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
-import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.types.Keys;
+import dev.converge.replica.threads.Failures;
+import dev.converge.entity.internal.types.Keys;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

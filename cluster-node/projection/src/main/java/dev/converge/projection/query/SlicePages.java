@@ -14,7 +14,7 @@ import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedGoneException;
 import dev.converge.pekko.feed.FeedPlace;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
-import dev.converge.pekko.types.Keys;
+import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,9 +1,11 @@
 package dev.converge.projection.query;
 
+import dev.converge.projection.query.internal.FeedOffsetSerializer;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.pekko.feed.FeedScope;
-import dev.converge.pekko.feed.MergedRows;
+import dev.converge.replica.feed.rows.FeedScope;
+import dev.converge.replica.feed.rows.MergedRows;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 

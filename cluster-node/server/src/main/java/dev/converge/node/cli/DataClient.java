@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.converge.client.NoAnswerException;
 import dev.converge.client.OutcomeUnknownException;
-import dev.converge.edge.client.shell.RedactedAddress;
+import dev.converge.edge.client.internal.shell.RedactedAddress;
 import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.cli.common.NodeClient;
 import dev.converge.node.cli.common.TerminalText;

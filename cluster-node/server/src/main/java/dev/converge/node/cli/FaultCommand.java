@@ -1,7 +1,7 @@
 package dev.converge.node.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.shell.RedactedAddress;
+import dev.converge.edge.client.internal.shell.RedactedAddress;
 import dev.converge.node.cli.common.Addresses;
 import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.cli.common.NodeClient;

@@ -2,7 +2,7 @@ package dev.converge.node.cli;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.VMOption;
-import dev.converge.pekko.threads.ThreadScheduler;
+import dev.converge.replica.threads.ThreadScheduler;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.HashMap;

@@ -8,7 +8,7 @@ import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
-import dev.converge.pekko.codec.StateTrees;
+import dev.converge.entity.internal.codec.StateTrees;
 import dev.converge.pekko.migration.MigrationAdapter;
 import dev.converge.pekko.migration.OldEvent;
 import dev.converge.pekko.migration.OldPayload;

@@ -6,7 +6,7 @@ import dev.converge.node.cli.probe.ProbeCommand;
 import dev.converge.node.cli.project.NewCommand;
 import dev.converge.node.cli.status.StatusCommand;
 import dev.converge.node.config.InvalidConfigException;
-import dev.converge.node.lifecycle.NodeRunner;
+import dev.converge.node.lifecycle.internal.NodeRunner;
 import dev.converge.node.lifecycle.StartupException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

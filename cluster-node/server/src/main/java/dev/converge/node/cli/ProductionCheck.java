@@ -2,15 +2,13 @@ package dev.converge.node.cli;
 
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.RegionSettings;
+import dev.converge.node.config.internal.RegionSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * The settings of {@code docs/production.md}, which only a deployment can know. Pure.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 final class ProductionCheck {
   private ProductionCheck() {}

@@ -1,6 +1,6 @@
 package dev.converge.node.cli;
 
-import dev.converge.pekko.journal.DatabaseAddress;
+import dev.converge.replica.journal.DatabaseAddress;
 import java.io.PrintWriter;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;

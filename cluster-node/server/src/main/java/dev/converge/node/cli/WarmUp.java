@@ -8,7 +8,7 @@ import dev.converge.node.cli.local.TrainingCluster;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.members.ClusterView;
-import dev.converge.pekko.threads.Daemon;
+import dev.converge.replica.threads.Daemon;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -14,8 +14,8 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.converge.node.access.UserGroups;
-import dev.converge.pekko.Partitions;
-import dev.converge.pekko.region.Region;
+import dev.converge.replica.Partitions;
+import dev.converge.replica.remote.Region;
 import java.io.FileDescriptor;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +69,7 @@ class LayeringTest {
   void the_actor_shell_knows_nothing_of_the_node() {
     noClasses()
         .that()
-        .resideInAPackage("dev.converge.pekko..")
+        .resideInAnyPackage("dev.converge.pekko..", "dev.converge.replica..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("dev.converge.node..", "org.apache.pekko.cluster..")
@@ -99,9 +99,9 @@ class LayeringTest {
     noClasses()
         .that()
         .resideInAnyPackage(
-            "dev.converge.pekko..", "dev.converge.node..", "dev.converge.sharding..")
+            "dev.converge.pekko..", "dev.converge.entity..", "dev.converge.replica..", "dev.converge.node..", "dev.converge.sharding..")
         .and()
-        .resideOutsideOfPackages("dev.converge.pekko.logging", "dev.converge.node.cli..")
+        .resideOutsideOfPackages("dev.converge.replica.logging", "dev.converge.node.cli..")
         .should()
         .dependOnClassesThat()
         .haveFullyQualifiedName("org.slf4j.LoggerFactory")
@@ -125,7 +125,7 @@ class LayeringTest {
         .resideOutsideOfPackages("dev.converge.node.sync.mqtt", "dev.converge.node.cli..")
         .should()
         .dependOnClassesThat()
-        .haveNameMatching("dev\\.converge\\.edge\\.mqtt\\.Broker(Clients|Connection).*")
+        .haveNameMatching("dev\\.converge\\.edge\\.internal\\.mqtt\\.Broker(Clients|Connection).*")
         .because("they need the MQTT client")
         .check(all);
   }
@@ -134,28 +134,28 @@ class LayeringTest {
   void access_rules_are_reached_only_as_a_service() {
     noClasses()
         .that()
-        .resideOutsideOfPackage("dev.converge.node.rules")
+        .resideOutsideOfPackage("dev.converge.node.rules..")
         .should()
         .dependOnClassesThat()
-        .resideInAPackage("dev.converge.node.rules")
+        .resideInAPackage("dev.converge.node.rules..")
         .because("a node without rules and schemas must run without that module")
         .check(all);
   }
 
   @ParameterizedTest
   @CsvSource({
-    "org.h2.., pekko.journal.database.H2RowCopier",
-    "com.hivemq.., edge.mqtt.(BrokerClients|BrokerConnection|Publications)",
+    "org.h2.., replica.journal.database.H2RowCopier",
+    "com.hivemq.., edge.internal.mqtt.(BrokerClients|BrokerConnection|Publications)",
     "com.fasterxml.jackson.dataformat.csv.., node.cli.transfer.CsvRecords",
-    "io.reactivex.., edge.mqtt.BrokerConnection",
+    "io.reactivex.., edge.internal.mqtt.BrokerConnection",
     "org.bouncycastle.., node.security.(CertificateAuthority|KeyFiles)",
     "io.netty.handler.codec.http2.., node.http.listener.Http2",
     "com.nimbusds.., node.(security.jwt.(IssuerKeys|JwtCredentials|VerifiedTokens)|cli.local.DevIssuer)",
-    "dev.cel.., node.rules.(Expression|RuleCompiler|RuleKind|Usage)",
-    "com.networknt.., node.rules.DocumentSchema",
-    "com.google.re2j.., node.rules.DocumentSchema",
+    "dev.cel.., node.rules.internal.(Expression|RuleCompiler|RuleKind|Usage)",
+    "com.networknt.., node.rules.internal.DocumentSchema",
+    "com.google.re2j.., node.rules.internal.DocumentSchema",
     "io.opentelemetry.sdk.., node.tracing.SdkExport",
-    "org.apache.pekko.cluster.., (node.(actors.ActorCluster|extension.Members|store.sync.StoreActor)"
+    "org.apache.pekko.cluster.., (node.(actors.ActorCluster|extension.Members|store.internal.sync.StoreActor)"
         + "|projection.JdbcProjections"
         + "|sharding.(Directory|Exchange|PartitionActor|ReleaseGuard"
         + "|RolloutAllocation|WorkerSystem))",
@@ -180,7 +180,7 @@ class LayeringTest {
             "dev.converge.node.access..",
             "dev.converge.node.changes..",
             "dev.converge.node.derived..",
-            "dev.converge.node.entity..",
+            "dev.converge.node.entity..", "dev.converge.node.types", "dev.converge.entity..",
             "dev.converge.node.sync..")
         .should()
         .dependOnClassesThat()
@@ -193,7 +193,7 @@ class LayeringTest {
   void only_the_wiring_asks_whether_a_node_is_a_worker() {
     noClasses()
         .that()
-        .haveNameNotMatching("dev.converge.(node.(features.)?\\w*Wiring|pekko.Entities)(\\$.*)?")
+        .haveNameNotMatching("dev.converge.(node.(features|wiring).\\w*Wiring|pekko.Entities)(\\$.*)?")
         .should()
         .accessTargetWhere(
             target(owner(assignableTo(Partitions.class))).and(target(name("region"))))
@@ -207,7 +207,7 @@ class LayeringTest {
         .that()
         .resideOutsideOfPackage("dev.converge.sharding")
         .and()
-        .haveNameNotMatching("dev.converge.pekko.(remote.Service|PartitionCalls)")
+        .haveNameNotMatching("dev.converge.replica.(remote.Service|region.PartitionCalls)")
         .should()
         .accessTargetWhere(
             target(owner(assignableTo(Region.class)))
@@ -267,9 +267,9 @@ class LayeringTest {
   void delayed_tasks_run_on_a_scheduler() {
     noClasses()
         .that()
-        .resideInAnyPackage("dev.converge.pekko..", "dev.converge.node..", "dev.converge.sharding")
+        .resideInAnyPackage("dev.converge.pekko..", "dev.converge.entity..", "dev.converge.replica..", "dev.converge.node..", "dev.converge.sharding")
         .and()
-        .resideOutsideOfPackages("dev.converge.pekko.threads", "dev.converge.node.cli..")
+        .resideOutsideOfPackages("dev.converge.replica.threads", "dev.converge.node.cli..")
         .should()
         .callCodeUnitWhere(
             target(
@@ -290,7 +290,7 @@ class LayeringTest {
         .resideInAnyPackage(
             "dev.converge.sharding",
             "dev.converge.node.actors",
-            "dev.converge.node.cluster",
+            "dev.converge.node.cluster..",
             "dev.converge.node.files",
             "dev.converge.node.health",
             "dev.converge.node.members",
@@ -298,9 +298,9 @@ class LayeringTest {
             "dev.converge.node.sync.mqtt",
             "dev.converge.node.telemetry",
             "dev.converge.node.timer",
-            "dev.converge.pekko.membership..",
-            "dev.converge.pekko.peer",
-            "dev.converge.pekko.replication")
+            "dev.converge.replica.membership..",
+            "dev.converge.replica.clock", "dev.converge.replica.peer",
+            "dev.converge.replica.replication")
         .should()
         .accessTargetWhere(target(owner(equivalentTo(System.class))).and(target(name("nanoTime"))))
         .check(all);
@@ -347,7 +347,7 @@ class LayeringTest {
         .resideInAnyPackage(
             "dev.converge.crdt..",
             "dev.converge.engine..",
-            "dev.converge.pekko..",
+            "dev.converge.pekko..", "dev.converge.entity..", "dev.converge.replica..", "dev.converge.node.types",
             "dev.converge.node.entity..",
             "dev.converge.node.store..")
         .should()

@@ -1,5 +1,7 @@
 package dev.converge.node.architecture;
 
+import java.io.IOException;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -12,7 +14,7 @@ import dev.converge.edge.client.EdgeClient;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.Main;
 import dev.converge.node.features.FeatureWiring;
-import dev.converge.node.store.ReplicatedStore;
+import dev.converge.node.store.internal.ReplicatedStore;
 import dev.converge.node.sync.mqtt.MqttGatewayProvider;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
@@ -33,16 +35,20 @@ class PackageCirclesTest {
         FeatureWiring.class,
         Main.class
       })
-  void packages_of_a_module_form_no_circles(Class<?> ofModule) {
-    slices().matching("dev.converge.(**)").should().beFreeOfCycles().check(classes(ofModule));
+  void packages_of_a_module_form_no_circles(Class<?> ofModule) throws IOException {
+    String[] api = PackagesTest.api().toArray(String[]::new);
+    slices().matching("dev.converge.(**)").should().beFreeOfCycles()
+        // The API is the entry to its implementation, and also the vocabulary of that.
+        .ignoreDependency(resideInAnyPackage(api), resideOutsideOfPackages(api))
+        .check(classes(ofModule));
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"dev.converge.pekko.journal", "dev.converge.node.store"})
+  @ValueSource(strings = {"dev.converge.replica.journal", "dev.converge.node.store.internal"})
   void the_internal_subpackages_of_journal_and_store_are_used_by_their_parent_only(String parent) {
     noClasses()
         .that()
-        .resideOutsideOfPackage(parent + "..")
+        .resideOutsideOfPackage(parent.replace(".internal", "") + "..")
         .should()
         .dependOnClassesThat(
             resideInAPackage(parent + ".*")
@@ -50,8 +56,7 @@ class PackageCirclesTest {
                     resideOutsideOfPackages(
                         "..journal.history",
                         "..journal.tables",
-                        "..store.binding",
-                        "..store.region")))
+                        "..store.internal.binding", "..store.internal.region")))
         .check(
             classes(
                 Entities.class,

@@ -1,5 +1,7 @@
 package dev.converge.node.architecture;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -65,5 +67,24 @@ class PackagesTest {
       }
     }
     assertThat(split).containsExactly("dev.converge.node.entity", "dev.converge.pekko");
+  }
+
+  /** Returns the packages of docs/api.txt. */
+  static List<String> api() throws IOException {
+    return Files.readAllLines(ROOT.resolve("docs/api.txt")).stream().filter(line -> line.matches("dev[.a-z]+")).toList();
+  }
+
+  @Test
+  void each_package_says_whether_it_is_api() throws IOException {
+    List<String> api = api();
+    for (String directory : DIRECTORIES) {
+      String name = directory.substring(directory.indexOf(SOURCES) + SOURCES.length()).replace('/', '.');
+      if (name.matches(".*\\.(internal|replica)\\b.*")) {
+        assertThat(api).doesNotContain(name);
+      } else if (!directory.matches("(examples|benchmarks|language-tests)/.*")) {
+        assertThat(ROOT.resolve(directory).resolve("package-info.java")).content(UTF_8)
+            .contains(api.contains(name) ? "This package is part of the API." : "This package is internal.");
+      }
+    }
   }
 }

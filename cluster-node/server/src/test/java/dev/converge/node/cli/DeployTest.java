@@ -12,7 +12,7 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.testing.Loopback;
-import dev.converge.node.testkit.NodeGroup;
+import dev.converge.node.testkit.internal.NodeGroup;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;

@@ -4,7 +4,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.Config;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.lifecycle.DataFolderLock;
+import dev.converge.node.lifecycle.internal.DataFolderLock;
 import dev.converge.node.lifecycle.RunningNode;
 import dev.converge.node.lifecycle.StartupException;
 import java.io.IOException;

@@ -15,7 +15,7 @@ import dev.converge.node.entity.CartEvent;
 import dev.converge.node.entity.DerivedType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.ReadyMadeTypes;
-import dev.converge.node.lifecycle.DataFolderLock;
+import dev.converge.node.lifecycle.internal.DataFolderLock;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.testing.Loopback;
 import dev.converge.pekko.EntityAnswer;

@@ -1,7 +1,7 @@
 package dev.converge.node.cli;
 
 import com.fasterxml.jackson.databind.node.TextNode;
-import dev.converge.node.entity.DocumentEvent;
+import dev.converge.entity.internal.builtin.DocumentEvent;
 import dev.converge.pekko.migration.MigrationAdapter;
 import dev.converge.pekko.migration.OldEvent;
 import dev.converge.pekko.migration.OldPayload;

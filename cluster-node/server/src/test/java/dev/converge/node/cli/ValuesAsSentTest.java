@@ -23,7 +23,7 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityTestKit;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.StoredStates;
+import dev.converge.entity.internal.StoredStates;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.nio.file.Files;

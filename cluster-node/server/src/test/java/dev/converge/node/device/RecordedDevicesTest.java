@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeDocument;
-import dev.converge.node.entity.TextType;
+import dev.converge.entity.internal.builtin.TextType;
 import dev.converge.node.json.Json;
 import dev.converge.node.recording.LiveRecording;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.testing.Requests;
-import dev.converge.node.testkit.NodeGroup;
+import dev.converge.node.testkit.internal.NodeGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

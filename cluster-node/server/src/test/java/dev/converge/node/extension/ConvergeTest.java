@@ -12,7 +12,7 @@ import dev.converge.node.store.Key;
 import dev.converge.node.store.StoreType;
 import dev.converge.node.testing.Loopback;
 import dev.converge.node.testing.Requests;
-import dev.converge.node.testkit.NodeGroup;
+import dev.converge.node.testkit.internal.NodeGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -14,7 +14,7 @@ import dev.converge.node.replicator.Keys;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.testing.Loopback;
 import dev.converge.node.testing.Waits;
-import dev.converge.pekko.javadsl.EntitiesExtension;
+import dev.converge.pekko.javadsl.internal.EntitiesExtension;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;

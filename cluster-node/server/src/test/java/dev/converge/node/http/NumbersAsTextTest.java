@@ -2,14 +2,14 @@ package dev.converge.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.node.entity.CounterType;
+import dev.converge.entity.internal.builtin.CounterType;
 import dev.converge.node.http.entity.EntityRoutes;
 import dev.converge.node.http.entity.FakeEntities;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.http.store.RequestMemory;
 import dev.converge.node.http.store.StoreRoutes;
-import dev.converge.node.store.ReplicatedStore;
-import dev.converge.node.store.StoreLimits;
+import dev.converge.node.store.internal.ReplicatedStore;
+import dev.converge.node.store.internal.StoreLimits;
 import dev.converge.pekko.NodeClock;
 import java.math.BigInteger;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.converge.node.lifecycle;
 
 import dev.converge.edge.client.Platform;
-import dev.converge.edge.client.store.SqlDatabase;
-import dev.converge.edge.client.store.SqlFailure;
+import dev.converge.edge.client.internal.store.SqlDatabase;
+import dev.converge.edge.client.internal.store.SqlFailure;
 import java.io.File;
 import java.io.IOException;
 import java.time.Duration;

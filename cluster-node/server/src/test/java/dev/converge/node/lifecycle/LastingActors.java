@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.node.testing.Desk;
 import dev.converge.node.testing.Waits;
 import dev.converge.pekko.Entities;
-import dev.converge.pekko.javadsl.EntitiesExtension;
+import dev.converge.pekko.javadsl.internal.EntitiesExtension;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,7 +10,7 @@ import dev.converge.node.NodeInternals;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.region.TestPostgres;
-import dev.converge.pekko.membership.Handover;
+import dev.converge.replica.membership.suspension.Handover;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

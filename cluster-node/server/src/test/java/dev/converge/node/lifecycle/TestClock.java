@@ -1,7 +1,7 @@
 package dev.converge.node.lifecycle;
 
 import dev.converge.edge.client.Platform;
-import dev.converge.edge.client.store.SqlDatabase;
+import dev.converge.edge.client.internal.store.SqlDatabase;
 import java.io.File;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;

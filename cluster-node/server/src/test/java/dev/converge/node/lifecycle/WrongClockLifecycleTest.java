@@ -5,10 +5,10 @@ import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.config.NodeConfig.Resolver;
-import dev.converge.node.entity.Document;
+import dev.converge.entity.internal.builtin.Document;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.testing.Requests.Response;
-import dev.converge.pekko.replication.MachineClock;
+import dev.converge.replica.clock.MachineClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -10,7 +10,7 @@ import dev.converge.node.backup.BackupContents;
 import dev.converge.node.backup.BackupRestorer;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
-import dev.converge.pekko.replication.MachineClock;
+import dev.converge.replica.clock.MachineClock;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;

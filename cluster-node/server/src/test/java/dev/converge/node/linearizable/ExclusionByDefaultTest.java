@@ -10,7 +10,7 @@ import dev.converge.client.ConvergeClient;
 import dev.converge.client.Read;
 import dev.converge.client.Write;
 import dev.converge.node.entity.ClaimType;
-import dev.converge.node.entity.Document;
+import dev.converge.entity.internal.builtin.Document;
 import dev.converge.node.json.Json;
 import dev.converge.node.testing.Requests;
 import dev.converge.node.testing.Waits;

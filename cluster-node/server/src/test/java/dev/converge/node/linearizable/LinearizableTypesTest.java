@@ -21,7 +21,7 @@ import dev.converge.engine.fold.Folded;
 import dev.converge.engine.testkit.Linearizability;
 import dev.converge.engine.testkit.Linearizability.Operation;
 import dev.converge.node.entity.CartType;
-import dev.converge.node.entity.CounterType;
+import dev.converge.entity.internal.builtin.CounterType;
 import dev.converge.node.json.Json;
 import dev.converge.node.linearizable.Account.Add;
 import dev.converge.node.linearizable.Account.Event;

@@ -2,9 +2,9 @@ package dev.converge.node.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.node.cluster.PartitionStatus;
-import dev.converge.pekko.entity.EscrowStatus;
-import dev.converge.pekko.partition.PartitionId;
+import dev.converge.node.cluster.internal.PartitionStatus;
+import dev.converge.replica.escrow.EscrowStatus;
+import dev.converge.replica.partition.PartitionId;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.MetricWithFixedMetadata;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.node.metrics.WorkerFacts.Link;
 import dev.converge.node.metrics.WorkerFacts.Progress;
 import dev.converge.node.region.RegionMember.CallCounts;
-import dev.converge.pekko.region.Region.WorkerState;
+import dev.converge.replica.remote.Region.WorkerState;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.ByteArrayOutputStream;

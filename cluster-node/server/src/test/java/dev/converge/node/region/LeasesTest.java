@@ -3,9 +3,9 @@ package dev.converge.node.region;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.converge.node.config.TimeFactor;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.threads.Scheduler;
+import dev.converge.node.config.internal.TimeFactor;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.threads.Scheduler;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -10,7 +10,7 @@ import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.json.Json;
 import dev.converge.node.storage.PartitionMove;
 import dev.converge.node.testing.Requests;
-import dev.converge.pekko.Partition;
+import dev.converge.replica.Partition;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;

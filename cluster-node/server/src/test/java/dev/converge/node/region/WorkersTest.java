@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.pekko.Partition;
+import dev.converge.replica.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
-import dev.converge.pekko.region.CallException;
-import dev.converge.pekko.region.Region;
-import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.replica.remote.CallException;
+import dev.converge.replica.remote.Region;
+import dev.converge.replica.remote.Region.Delivery;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -1,5 +1,9 @@
 package dev.converge.node.store;
 
+import dev.converge.node.store.internal.ReplicatedStore;
+import dev.converge.node.store.internal.StoreDatabase;
+import dev.converge.node.store.internal.StoreLimits;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,9 +14,9 @@ import dev.converge.node.ConvergeNode;
 import dev.converge.node.extension.Converge;
 import dev.converge.node.json.Json;
 import dev.converge.node.region.TestRegion;
-import dev.converge.node.store.region.RegionStore;
+import dev.converge.node.store.internal.region.RegionStore;
 import dev.converge.pekko.NodeClock;
-import dev.converge.pekko.journal.DatabaseAddress;
+import dev.converge.replica.journal.DatabaseAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,9 @@
 package dev.converge.node.store;
 
+import dev.converge.node.store.internal.ReplicatedStore;
+import dev.converge.node.store.internal.StoreDatabase;
+import dev.converge.node.store.internal.StoreLimits;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.pekko.NodeClock;

@@ -2,8 +2,8 @@ package dev.converge.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.node.store.bucket.Buckets;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.node.store.internal.bucket.Buckets;
+import dev.converge.replica.partition.PartitionLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,10 @@
 package dev.converge.node.store;
 
+import dev.converge.node.store.internal.ReplicatedStore;
+import dev.converge.node.store.internal.StoreDatabase;
+import dev.converge.node.store.internal.StoreDatabaseException;
+import dev.converge.node.store.internal.StoreLimits;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;

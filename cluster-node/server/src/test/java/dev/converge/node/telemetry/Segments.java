@@ -2,7 +2,7 @@ package dev.converge.node.telemetry;
 
 import dev.converge.node.json.Json;
 import dev.converge.telemetry.Reading;
-import dev.converge.telemetry.Segment;
+import dev.converge.entity.internal.telemetry.Segment;
 import java.util.UUID;
 import java.util.stream.LongStream;
 

@@ -4,7 +4,7 @@ import static dev.converge.node.testing.Waits.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.node.cluster.HttpCalls;
+import dev.converge.node.cluster.internal.HttpCalls;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.json.Json;
 import java.io.IOException;

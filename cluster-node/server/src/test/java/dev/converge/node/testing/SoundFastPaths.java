@@ -2,7 +2,7 @@ package dev.converge.node.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.pekko.entity.storage.FastPath;
+import dev.converge.replica.entity.storage.FastPath;
 import java.util.EnumMap;
 import java.util.Map;
 import org.junit.jupiter.api.extension.AfterEachCallback;

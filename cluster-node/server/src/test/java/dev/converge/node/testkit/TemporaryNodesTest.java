@@ -1,5 +1,7 @@
 package dev.converge.node.testkit;
 
+import dev.converge.node.testkit.internal.NodeGroup;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;

@@ -1,6 +1,6 @@
 package dev.converge.node.ddata;
 
-import dev.converge.node.store.binding.EntitiesBinding;
+import dev.converge.node.store.internal.binding.EntitiesBinding;
 import java.time.Duration;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;

@@ -1,7 +1,7 @@
 package dev.converge.node.ddata;
 
 import dev.converge.node.store.Element;
-import dev.converge.pekko.logging.Loggers;
+import dev.converge.replica.logging.Loggers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.converge.node.ddata;
 
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.causal.CausalCrdt;
-import dev.converge.node.store.NestedValues;
+import dev.converge.node.store.internal.NestedValues;
 import dev.converge.node.store.StoreType;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.converge.node.ddata;
 
-import static dev.converge.node.replicator.ReplicatorSupport.requireAll;
-import static dev.converge.node.replicator.ReplicatorSupport.requirePositive;
+import static dev.converge.node.replicator.internal.ReplicatorSupport.requireAll;
+import static dev.converge.node.replicator.internal.ReplicatorSupport.requirePositive;
 
 import java.time.Duration;
 import java.util.function.Function;

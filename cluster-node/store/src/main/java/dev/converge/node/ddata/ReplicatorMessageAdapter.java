@@ -12,7 +12,7 @@ import dev.converge.node.ddata.Replicator.SubscribeResponse;
 import dev.converge.node.ddata.Replicator.Unsubscribe;
 import dev.converge.node.ddata.Replicator.Update;
 import dev.converge.node.ddata.Replicator.UpdateResponse;
-import dev.converge.node.replicator.ReplicatorSupport;
+import dev.converge.node.replicator.internal.ReplicatorSupport;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package dev.converge.node.ddata;
 
 import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.node.store.binding.EntitiesBinding;
-import dev.converge.node.store.binding.EntitiesBinding.Node;
+import dev.converge.node.store.internal.binding.EntitiesBinding;
+import dev.converge.node.store.internal.binding.EntitiesBinding.Node;
 import dev.converge.pekko.NodeClock;
-import dev.converge.pekko.replication.MachineClock;
+import dev.converge.replica.clock.MachineClock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

@@ -25,7 +25,7 @@ import dev.converge.node.replicator.Replicator.WriteLocal;
 import dev.converge.node.replicator.Replicator.WriteMajority;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.QuorumNotReachedException;
-import dev.converge.pekko.logging.Loggers;
+import dev.converge.replica.logging.Loggers;
 import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;

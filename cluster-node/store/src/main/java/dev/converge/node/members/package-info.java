@@ -1,4 +1,8 @@
-/** The members of a cluster as one node sees them. */
+/**
+ * The members of a cluster as one node sees them.
+ *
+ * <p>This package is internal.
+ */
 @NullMarked
 package dev.converge.node.members;
 

@@ -1,10 +1,10 @@
 package dev.converge.node.replicator;
 
-import static dev.converge.node.replicator.ReplicatorSupport.requireAll;
-import static dev.converge.node.replicator.ReplicatorSupport.requirePositive;
+import static dev.converge.node.replicator.internal.ReplicatorSupport.requireAll;
+import static dev.converge.node.replicator.internal.ReplicatorSupport.requirePositive;
 
 import dev.converge.crdt.causal.CausalCrdt;
-import dev.converge.crdt.platform.InternalApi;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.Key;

@@ -15,7 +15,7 @@ import dev.converge.node.replicator.Replicator.Unsubscribe;
 import dev.converge.node.replicator.Replicator.Update;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.Key;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.replica.threads.Failures;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,5 +1,7 @@
 package dev.converge.node.replicator;
 
+import dev.converge.node.replicator.internal.ReplicatorSupport;
+
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.node.replicator.Replicator.Command;
 import dev.converge.node.replicator.Replicator.Delete;

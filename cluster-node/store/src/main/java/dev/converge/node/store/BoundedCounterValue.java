@@ -1,5 +1,9 @@
 package dev.converge.node.store;
 
+import dev.converge.node.store.internal.Takeover;
+
+import dev.converge.crdt.internal.InternalApi;
+
 import dev.converge.crdt.Deltas;
 import dev.converge.crdt.causal.Causal;
 import dev.converge.crdt.causal.CausalCrdt;
@@ -7,8 +11,8 @@ import dev.converge.crdt.causal.CausalType;
 import dev.converge.crdt.causal.DotFun;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.node.store.type.RightsLedger;
-import dev.converge.node.store.type.RightsRow;
+import dev.converge.node.store.internal.type.RightsLedger;
+import dev.converge.node.store.internal.type.RightsRow;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +82,8 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
 
   // Reading
 
-  RightsLedger ledger() {
+  @InternalApi
+public RightsLedger ledger() {
     return new RightsLedger(causal.store());
   }
 
@@ -110,7 +115,8 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
   }
 
   /** Returns whether every update that {@code replica} can have made has been observed. */
-  boolean hasAllUpdatesOf(ReplicaId replica) {
+  @InternalApi
+public boolean hasAllUpdatesOf(ReplicaId replica) {
     long next = causal.next(replica).sequence();
     return causal.context().containsRange(replica, 1, next - 1);
   }
@@ -131,11 +137,13 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
 
   // Writing
 
-  interface Change {
+  @InternalApi
+public interface Change {
     RightsRow of(RightsRow row);
   }
 
-  BoundedCounterValue write(ReplicaId replica, Change change) {
+  @InternalApi
+public BoundedCounterValue write(ReplicaId replica, Change change) {
     Dot next = causal.next(replica);
     List<Dot> replaced = new ArrayList<>(1);
     RightsRow row = null;

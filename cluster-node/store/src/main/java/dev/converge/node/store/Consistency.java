@@ -1,5 +1,7 @@
 package dev.converge.node.store;
 
+import dev.converge.crdt.internal.InternalApi;
+
 import java.time.Duration;
 
 /**
@@ -55,7 +57,8 @@ public record Consistency(Level level, Duration timeout) {
   }
 
   /** Returns how many of {@code nodes} nodes must take part. */
-  int required(int nodes) {
+  @InternalApi
+public int required(int nodes) {
     if (level == Level.LOCAL) {
       return 1;
     }

@@ -1,5 +1,7 @@
 package dev.converge.node.store;
 
+import dev.converge.crdt.internal.InternalApi;
+
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.node.json.Json;
 import java.nio.charset.StandardCharsets;
@@ -79,7 +81,8 @@ public record Key<V extends CausalCrdt<V>>(String name, StoreType<V> type) {
     }
   }
 
-  static boolean isForNew(String name) {
+  @InternalApi
+public static boolean isForNew(String name) {
     return !name.equals(".") && !name.equals("..") && name.indexOf('\ufffd') < 0;
   }
 }

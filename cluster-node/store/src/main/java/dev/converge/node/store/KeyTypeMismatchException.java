@@ -1,5 +1,7 @@
 package dev.converge.node.store;
 
+import dev.converge.crdt.internal.InternalApi;
+
 /**
  * The key's visible value has another type. Nothing was changed. Use the existing type, or delete
  * the key first.
@@ -25,7 +27,8 @@ public final class KeyTypeMismatchException extends StoreException {
     this.asked = asked;
   }
 
-  String key() {
+  @InternalApi
+public String key() {
     return key;
   }
 

@@ -1,5 +1,7 @@
 package dev.converge.node.store;
 
+import dev.converge.crdt.internal.InternalApi;
+
 import dev.converge.crdt.clock.ReplicaId;
 import java.math.BigInteger;
 
@@ -36,11 +38,13 @@ public final class NoRightsException extends StoreException {
   }
 
   /** Creates the refusal of a takeover or a receiver, for which both amounts are 0. */
-  NoRightsException(String message) {
+  @InternalApi
+public NoRightsException(String message) {
     this(message, BigInteger.ZERO, BigInteger.ZERO);
   }
 
-  NoRightsException(String message, BigInteger wanted, BigInteger rights) {
+  @InternalApi
+public NoRightsException(String message, BigInteger wanted, BigInteger rights) {
     super(message);
     this.wanted = wanted;
     this.rights = rights;

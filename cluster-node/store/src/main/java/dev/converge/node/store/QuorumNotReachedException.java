@@ -1,5 +1,7 @@
 package dev.converge.node.store;
 
+import dev.converge.crdt.internal.InternalApi;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -28,9 +30,11 @@ public final class QuorumNotReachedException extends StoreException {
    * @param result the result that it would have returned
    * @param again waits for the nodes that it needs
    */
-  record AppliedWrite(Object result, Function<Duration, CompletionStage<Void>> again) {}
+  @InternalApi
+public record AppliedWrite(Object result, Function<Duration, CompletionStage<Void>> again) {}
 
-  QuorumNotReachedException(
+  @InternalApi
+public QuorumNotReachedException(
       String message, int reached, int required, @Nullable AppliedWrite write) {
     super(message);
     this.reached = reached;
@@ -38,7 +42,8 @@ public final class QuorumNotReachedException extends StoreException {
     this.write = write;
   }
 
-  static QuorumNotReachedException ofWrite(
+  @InternalApi
+public static QuorumNotReachedException ofWrite(
       int reached, int required, Duration waited, AppliedWrite write) {
     return new QuorumNotReachedException(
         counted("acknowledged the write", reached, required, waited)
@@ -48,7 +53,8 @@ public final class QuorumNotReachedException extends StoreException {
         write);
   }
 
-  static QuorumNotReachedException ofUnsaved(int required, AppliedWrite write) {
+  @InternalApi
+public static QuorumNotReachedException ofUnsaved(int required, AppliedWrite write) {
     return new QuorumNotReachedException(
         "this node's database failed before the write was saved. The write takes effect if the"
             + " database recovers before the node stops, and is lost otherwise",
@@ -57,7 +63,8 @@ public final class QuorumNotReachedException extends StoreException {
         write);
   }
 
-  static QuorumNotReachedException ofUnknown(AppliedWrite write) {
+  @InternalApi
+public static QuorumNotReachedException ofUnknown(AppliedWrite write) {
     return new QuorumNotReachedException(
         "the key's host or its database failed before it confirmed the write, which may have taken"
             + " effect; read the key to find out",
@@ -66,7 +73,8 @@ public final class QuorumNotReachedException extends StoreException {
         write);
   }
 
-  static QuorumNotReachedException ofRead(int reached, int required, Duration waited) {
+  @InternalApi
+public static QuorumNotReachedException ofRead(int reached, int required, Duration waited) {
     return new QuorumNotReachedException(
         counted("responded to the read", reached, required, waited)
             + "; retry, or read with consistency local",
@@ -75,7 +83,8 @@ public final class QuorumNotReachedException extends StoreException {
         null);
   }
 
-  static QuorumNotReachedException ofTakeover(int reached, int required) {
+  @InternalApi
+public static QuorumNotReachedException ofTakeover(int reached, int required) {
     return new QuorumNotReachedException(
         "a takeover of rights requires all "
             + required

@@ -1,5 +1,7 @@
 package dev.converge.node.store;
 
+import dev.converge.crdt.internal.InternalApi;
+
 import dev.converge.crdt.Deltas;
 import dev.converge.crdt.algebra.Crdt;
 import dev.converge.crdt.binary.Codecs;
@@ -11,8 +13,8 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.sequence.RGA;
-import dev.converge.node.store.type.SequenceKind;
-import dev.converge.node.store.type.SequencePart;
+import dev.converge.node.store.internal.type.SequenceKind;
+import dev.converge.node.store.internal.type.SequencePart;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -54,7 +56,8 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
 
   static final int PART = 8 << 10;
 
-  static final SequenceKind<RGA<JsonValue>, List<JsonValue>> LIST =
+  @InternalApi
+public static final SequenceKind<RGA<JsonValue>, List<JsonValue>> LIST =
       SequenceKind.listOf(Codecs.as("json", Codecs.string(), JsonValue::text, JsonValue::parse));
 
   private final SequenceKind<S, C> kind;
@@ -128,7 +131,8 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
 
   /** Restores {@link #isDeletion} of a delta that was decoded, since the encoding lacks it. */
   @SuppressWarnings("unchecked") // the result has the class and the kind of the argument
-  static <V> V markedIf(boolean isDeletion, V delta) {
+  @InternalApi
+public static <V> V markedIf(boolean isDeletion, V delta) {
     return isDeletion && delta instanceof SequenceValue<?, ?> edit ? (V) edit.asDeletion() : delta;
   }
 

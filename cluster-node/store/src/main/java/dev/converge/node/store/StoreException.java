@@ -1,14 +1,18 @@
 package dev.converge.node.store;
 
+import dev.converge.crdt.internal.InternalApi;
+
 /** A complete or partial failure of a store operation; the message is meant for the caller. */
 public abstract class StoreException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  StoreException(String message) {
+  @InternalApi
+public StoreException(String message) {
     super(message, null, false, false);
   }
 
-  StoreException(String message, Throwable cause) {
+  @InternalApi
+public StoreException(String message, Throwable cause) {
     super(message, cause);
   }
 }

@@ -1,5 +1,7 @@
 package dev.converge.node.store;
 
+import dev.converge.crdt.internal.InternalApi;
+
 /** The key is invalid, or the write exceeds a limit of the store. Nothing was changed. */
 public final class StoreLimitException extends StoreException {
   private static final long serialVersionUID = 1L;
@@ -16,7 +18,8 @@ public final class StoreLimitException extends StoreException {
 
   private final Limit limit;
 
-  StoreLimitException(Limit limit, String message) {
+  @InternalApi
+public StoreLimitException(Limit limit, String message) {
     super(message);
     this.limit = limit;
   }
@@ -67,7 +70,8 @@ public final class StoreLimitException extends StoreException {
             + "'; delete unused data, or start the node with a larger heap (-Xmx)");
   }
 
-  static StoreLimitException diskFull(String reason) {
+  @InternalApi
+public static StoreLimitException diskFull(String reason) {
     return new StoreLimitException(Limit.STORE, reason + "; nothing was changed");
   }
 

@@ -1,5 +1,7 @@
 package dev.converge.node.store;
 
+import dev.converge.node.store.internal.NestedValues;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -30,14 +32,14 @@ import dev.converge.crdt.sequence.RGA;
 import dev.converge.crdt.sequence.Text;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
-import dev.converge.node.json.Form;
+import dev.converge.entity.internal.json.Form;
 import dev.converge.node.json.Json;
-import dev.converge.node.json.LazyJson;
+import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.json.Schemas;
-import dev.converge.node.store.type.RightsRow;
-import dev.converge.node.store.type.SequenceKind;
-import dev.converge.node.store.type.SequencePart;
-import dev.converge.node.store.type.TextUnits;
+import dev.converge.node.store.internal.type.RightsRow;
+import dev.converge.node.store.internal.type.SequenceKind;
+import dev.converge.node.store.internal.type.SequencePart;
+import dev.converge.node.store.internal.type.TextUnits;
 import java.math.BigInteger;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -13,6 +13,8 @@
  * <p>The subpackages {@code type}, {@code bucket}, {@code sync} and {@code disk} are internal. They
  * contain the parts that need none of this package's types, and must not depend on it. The rest of
  * the implementation is package-private here.
+ *
+ * <p>This package is part of the API.
  */
 @NullMarked
 package dev.converge.node.store;

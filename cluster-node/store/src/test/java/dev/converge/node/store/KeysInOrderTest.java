@@ -1,5 +1,9 @@
 package dev.converge.node.store;
 
+import dev.converge.node.store.internal.LocalStore;
+import dev.converge.node.store.internal.StoreLimits;
+import dev.converge.node.store.internal.Subscriptions;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.CausalPNCounter;

@@ -1,11 +1,13 @@
 package dev.converge.node.store;
 
+import dev.converge.node.store.internal.StoreGossip;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.ORSet;
 import dev.converge.node.store.StoreSimulation.SimulatedNode;
-import dev.converge.node.store.bucket.Buckets;
-import dev.converge.node.store.sync.Quorum;
+import dev.converge.node.store.internal.bucket.Buckets;
+import dev.converge.node.store.internal.sync.Quorum;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;

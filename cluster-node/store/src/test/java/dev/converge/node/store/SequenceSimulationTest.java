@@ -1,5 +1,7 @@
 package dev.converge.node.store;
 
+import dev.converge.node.store.internal.BucketCodec;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.ORMap;
@@ -9,8 +11,8 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.sequence.Text;
 import dev.converge.node.store.StoreSimulation.SimulatedNode;
-import dev.converge.node.store.bucket.Buckets;
-import dev.converge.node.store.type.SequencePart;
+import dev.converge.node.store.internal.bucket.Buckets;
+import dev.converge.node.store.internal.type.SequencePart;
 import java.math.BigInteger;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.converge.node.store;
 
-import dev.converge.pekko.peer.LinkLoad;
-import dev.converge.pekko.peer.Traffic;
+import dev.converge.replica.peer.LinkLoad;
+import dev.converge.replica.peer.Traffic;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -1,15 +1,21 @@
 package dev.converge.node.store;
 
+import dev.converge.node.store.internal.BucketCodec;
+import dev.converge.node.store.internal.LocalStore;
+import dev.converge.node.store.internal.StoreGossip;
+import dev.converge.node.store.internal.StoreLimits;
+import dev.converge.node.store.internal.Subscriptions;
+
 import dev.converge.crdt.CausalPNCounter;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.node.store.bucket.Buckets;
-import dev.converge.node.store.sync.StoreMessage;
-import dev.converge.node.store.sync.StoreMessage.Part;
-import dev.converge.node.store.sync.StoreSerializer;
+import dev.converge.node.store.internal.bucket.Buckets;
+import dev.converge.node.store.internal.sync.StoreMessage;
+import dev.converge.node.store.internal.sync.StoreMessage.Part;
+import dev.converge.node.store.internal.sync.StoreSerializer;
 import dev.converge.pekko.NodeClock;
-import dev.converge.pekko.peer.LinkLoad;
+import dev.converge.replica.peer.LinkLoad;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -5,7 +5,7 @@ import android.os.SystemClock;
 import android.security.NetworkSecurityPolicy;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.Platform;
-import dev.converge.edge.client.store.SqlDatabase;
+import dev.converge.edge.client.internal.store.SqlDatabase;
 import java.io.File;
 
 /**

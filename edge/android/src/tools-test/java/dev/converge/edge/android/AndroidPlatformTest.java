@@ -15,7 +15,7 @@ import dev.converge.edge.client.Platform;
 import dev.converge.edge.client.core.NetworkQuality;
 import dev.converge.edge.client.crypto.AesGcm;
 import dev.converge.edge.client.store.Damage;
-import dev.converge.edge.client.store.SqlDatabase;
+import dev.converge.edge.client.internal.store.SqlDatabase;
 import dev.converge.edge.client.store.StorageFullException;
 import java.io.File;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.query.JsonOrder;
-import dev.converge.edge.protocol.CanonicalJson;
+import dev.converge.edge.client.internal.query.JsonOrder;
+import dev.converge.edge.protocol.internal.CanonicalJson;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;

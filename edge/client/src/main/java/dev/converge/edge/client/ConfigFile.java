@@ -1,17 +1,17 @@
 package dev.converge.edge.client;
 
-import static dev.converge.edge.client.shell.ConfigReader.number;
-import static dev.converge.edge.client.shell.ConfigReader.part;
-import static dev.converge.edge.client.shell.ConfigReader.time;
+import static dev.converge.edge.client.internal.shell.ConfigReader.number;
+import static dev.converge.edge.client.internal.shell.ConfigReader.part;
+import static dev.converge.edge.client.internal.shell.ConfigReader.time;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.crdt.platform.ConfiguredPath;
+import dev.converge.crdt.internal.ConfiguredPath;
 import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.crypto.AesGcm;
 import dev.converge.edge.client.crypto.Keyring;
-import dev.converge.edge.client.shell.ConfigReader;
+import dev.converge.edge.client.internal.shell.ConfigReader;
 import dev.converge.node.entity.EscrowType;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;

@@ -1,6 +1,6 @@
 package dev.converge.edge.client;
 
-import dev.converge.edge.client.store.SqlDatabase;
+import dev.converge.edge.client.internal.store.SqlDatabase;
 import java.io.File;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

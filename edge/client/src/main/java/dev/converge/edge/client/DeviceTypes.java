@@ -2,12 +2,12 @@ package dev.converge.edge.client;
 
 import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.crypto.Sealing;
-import dev.converge.edge.client.view.EngineView;
-import dev.converge.node.entity.DocumentType;
+import dev.converge.edge.client.internal.view.EngineView;
+import dev.converge.entity.internal.builtin.DocumentType;
 import dev.converge.node.entity.HostedType;
-import dev.converge.node.entity.ListType;
-import dev.converge.node.entity.TextType;
-import dev.converge.node.entity.ValueType;
+import dev.converge.entity.internal.builtin.ListType;
+import dev.converge.entity.internal.builtin.TextType;
+import dev.converge.entity.internal.builtin.ValueType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.converge.edge.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Handling;
-import dev.converge.edge.client.view.Splice;
+import dev.converge.edge.client.internal.view.Splice;
 import java.util.ArrayList;
 import java.util.List;
 

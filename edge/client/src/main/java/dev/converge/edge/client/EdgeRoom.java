@@ -2,9 +2,9 @@ package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.EntityName;
-import dev.converge.edge.client.core.Input;
+import dev.converge.edge.client.internal.core.Input;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.node.json.Json;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package dev.converge.edge.client;
 
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Handling;
-import dev.converge.edge.client.view.Splice;
+import dev.converge.edge.client.internal.view.Splice;
 
 /**
  * A text that several users can edit concurrently, online or offline. Positions are counted in

@@ -2,8 +2,8 @@ package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.EntityName;
-import dev.converge.edge.client.store.FileReference;
-import dev.converge.edge.client.store.FileStore;
+import dev.converge.edge.client.internal.store.FileReference;
+import dev.converge.edge.client.internal.store.FileStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,10 +1,10 @@
 package dev.converge.edge.client;
 
-import dev.converge.edge.client.core.DeviceState;
+import dev.converge.edge.client.internal.core.DeviceState;
 import dev.converge.edge.client.core.SyncError;
-import dev.converge.edge.client.shell.FileClient;
-import dev.converge.edge.client.store.FileStore;
-import dev.converge.edge.client.threads.Threads;
+import dev.converge.edge.client.internal.shell.FileClient;
+import dev.converge.edge.client.internal.store.FileStore;
+import dev.converge.edge.client.internal.threads.Threads;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

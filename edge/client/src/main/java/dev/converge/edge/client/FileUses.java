@@ -3,7 +3,7 @@ package dev.converge.edge.client;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.SyncError;
-import dev.converge.edge.client.store.FileStore;
+import dev.converge.edge.client.internal.store.FileStore;
 import java.util.List;
 import java.util.function.Predicate;
 

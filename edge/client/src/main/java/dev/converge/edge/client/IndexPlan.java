@@ -1,8 +1,8 @@
 package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.query.Index;
-import dev.converge.edge.client.query.JsonOrder;
+import dev.converge.edge.client.internal.query.Index;
+import dev.converge.edge.client.internal.query.JsonOrder;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

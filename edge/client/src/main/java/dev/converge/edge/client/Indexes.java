@@ -1,11 +1,11 @@
 package dev.converge.edge.client;
 
 import dev.converge.edge.client.core.EntityName;
-import dev.converge.edge.client.query.Index;
-import dev.converge.edge.client.store.KeyTable;
-import dev.converge.edge.client.store.MemoryKeys;
+import dev.converge.edge.client.internal.query.Index;
+import dev.converge.edge.client.internal.store.KeyTable;
+import dev.converge.edge.client.internal.store.MemoryKeys;
 import dev.converge.edge.client.store.StoreException;
-import dev.converge.edge.client.threads.Threads;
+import dev.converge.edge.client.internal.threads.Threads;
 import dev.converge.node.json.Json;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.query.JsonOrder;
+import dev.converge.edge.client.internal.query.JsonOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

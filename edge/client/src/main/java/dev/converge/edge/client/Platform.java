@@ -1,7 +1,7 @@
 package dev.converge.edge.client;
 
-import dev.converge.edge.client.store.JdbcDatabase;
-import dev.converge.edge.client.store.SqlDatabase;
+import dev.converge.edge.client.internal.store.JdbcDatabase;
+import dev.converge.edge.client.internal.store.SqlDatabase;
 import java.io.File;
 import java.util.concurrent.TimeUnit;
 

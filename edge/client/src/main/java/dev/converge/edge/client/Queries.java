@@ -1,13 +1,13 @@
 package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.core.DeviceState;
+import dev.converge.edge.client.internal.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
-import dev.converge.edge.client.core.EntityRange;
+import dev.converge.edge.client.internal.core.EntityRange;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.store.StoreException;
-import dev.converge.edge.client.threads.Listeners;
-import dev.converge.edge.protocol.CanonicalJson;
+import dev.converge.edge.client.internal.threads.Listeners;
+import dev.converge.edge.protocol.internal.CanonicalJson;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;

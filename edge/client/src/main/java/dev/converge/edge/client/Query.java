@@ -2,9 +2,9 @@ package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
-import dev.converge.edge.client.core.EntityRange;
-import dev.converge.edge.client.query.JsonOrder;
-import dev.converge.edge.protocol.CanonicalJson;
+import dev.converge.edge.client.internal.core.EntityRange;
+import dev.converge.edge.client.internal.query.JsonOrder;
+import dev.converge.edge.protocol.internal.CanonicalJson;
 import dev.converge.node.json.Json;
 import java.util.ArrayList;
 import java.util.Collection;

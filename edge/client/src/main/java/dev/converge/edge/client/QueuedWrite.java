@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
-import dev.converge.edge.protocol.BatchPart;
+import dev.converge.edge.protocol.internal.BatchPart;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.node.json.Json;
 import java.time.Instant;

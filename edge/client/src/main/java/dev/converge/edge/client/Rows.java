@@ -1,6 +1,6 @@
 package dev.converge.edge.client;
 
-import dev.converge.edge.client.core.DeviceState;
+import dev.converge.edge.client.internal.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.engine.fold.UserCodeException;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package dev.converge.edge.client;
 
-import dev.converge.edge.client.core.EntityIds;
+import dev.converge.edge.client.internal.core.EntityIds;
 import dev.converge.edge.client.core.EntityName;
-import dev.converge.edge.client.core.EntityRange;
-import dev.converge.edge.client.core.Input;
-import dev.converge.edge.client.core.value.TrackedEntity;
+import dev.converge.edge.client.internal.core.EntityRange;
+import dev.converge.edge.client.internal.core.Input;
+import dev.converge.edge.client.internal.value.TrackedEntity;
 import dev.converge.edge.client.crypto.Sealing;
-import dev.converge.edge.protocol.CanonicalJson;
-import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.internal.CanonicalJson;
+import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.node.json.Json;
 import java.util.HashSet;
 import java.util.List;

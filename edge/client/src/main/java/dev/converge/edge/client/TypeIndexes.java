@@ -1,9 +1,9 @@
 package dev.converge.edge.client;
 
 import dev.converge.edge.client.IndexPlan.Range;
-import dev.converge.edge.client.query.Index;
-import dev.converge.edge.client.query.JsonOrder;
-import dev.converge.edge.client.store.KeyTable;
+import dev.converge.edge.client.internal.query.Index;
+import dev.converge.edge.client.internal.query.JsonOrder;
+import dev.converge.edge.client.internal.store.KeyTable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

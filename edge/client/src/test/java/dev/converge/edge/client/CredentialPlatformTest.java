@@ -2,7 +2,7 @@ package dev.converge.edge.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.edge.client.store.JdbcDatabase;
+import dev.converge.edge.client.internal.store.JdbcDatabase;
 import java.io.File;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;

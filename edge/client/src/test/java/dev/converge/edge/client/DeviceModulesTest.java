@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Test;
 
 /** What decides on a device has no clock, thread, socket or file. */
 class DeviceModulesTest {
+  private static final String[] CORES = {"dev.converge.edge.protocol..", "dev.converge.edge.client.core", "dev.converge.edge.client.internal.core", "dev.converge.edge.client.internal.value"};
+
   private static final JavaClasses ALL =
       new ClassFileImporter()
           .withImportOption(place -> !place.contains("test/") && !place.contains("/test-classes/"))
@@ -18,7 +20,7 @@ class DeviceModulesTest {
   void cores_know_values_alone() {
     classes()
         .that()
-        .resideInAnyPackage("dev.converge.edge.protocol", "dev.converge.edge.client.core..")
+        .resideInAnyPackage(CORES)
         .should()
         .onlyDependOnClassesThat()
         .resideInAnyPackage(
@@ -37,12 +39,11 @@ class DeviceModulesTest {
             "org.jspecify..",
             "dev.converge.crdt..",
             "dev.converge.pekko", // tokens
-            "dev.converge.edge.protocol",
-            "dev.converge.edge.client.core..")
+            "dev.converge.edge.protocol..", "dev.converge.edge.client.core", "dev.converge.edge.client.internal.core", "dev.converge.edge.client.internal.value")
         .check(ALL);
     noClasses()
         .that()
-        .resideInAnyPackage("dev.converge.edge.protocol", "dev.converge.edge.client.core..")
+        .resideInAnyPackage(CORES)
         .should()
         .dependOnClassesThat()
         .haveNameMatching(

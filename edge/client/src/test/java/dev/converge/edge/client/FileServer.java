@@ -3,7 +3,7 @@ package dev.converge.edge.client;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.converge.crdt.platform.Sha256;
+import dev.converge.crdt.internal.Sha256;
 import dev.converge.node.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package dev.converge.edge.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.edge.protocol.Capabilities;
-import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.internal.Capabilities;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Verdict;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.crypto.AesGcm;
-import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Verdict;
 import java.nio.file.Path;
 import java.util.ArrayList;

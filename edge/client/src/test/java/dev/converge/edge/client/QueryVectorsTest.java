@@ -3,8 +3,8 @@ package dev.converge.edge.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.store.MemoryStore;
-import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.client.internal.store.MemoryStore;
+import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.node.json.Json;
 import java.io.File;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.converge.edge.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.edge.client.store.SqlDatabase;
+import dev.converge.edge.client.internal.store.SqlDatabase;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

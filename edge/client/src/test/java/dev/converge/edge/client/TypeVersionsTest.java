@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.client.core.SetAside;
-import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.entity.HostedType;

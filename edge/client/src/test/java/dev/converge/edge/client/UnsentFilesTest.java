@@ -9,7 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
-import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.internal.WriteItem;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

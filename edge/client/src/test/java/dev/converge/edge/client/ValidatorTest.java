@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.crypto.AesGcm;
 import dev.converge.edge.client.crypto.Keyring;
-import dev.converge.edge.client.store.MemoryStore;
+import dev.converge.edge.client.internal.store.MemoryStore;
 import java.io.File;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,5 +1,14 @@
 package dev.converge.edge.protocol;
 
+import dev.converge.edge.protocol.internal.Capabilities;
+import dev.converge.edge.protocol.internal.Digest;
+import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.edge.protocol.internal.Filter;
+import dev.converge.edge.protocol.internal.GroupSums;
+import dev.converge.edge.protocol.internal.Limits;
+import dev.converge.edge.protocol.internal.Parts;
+import dev.converge.edge.protocol.internal.WriteItem;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayDeque;
 import java.util.Collections;

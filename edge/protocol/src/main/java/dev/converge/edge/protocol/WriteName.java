@@ -1,5 +1,7 @@
 package dev.converge.edge.protocol;
 
+
+
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +32,12 @@ public record WriteName(String run, long number) implements Comparable<WriteName
     }
   }
 
-  static String checkRun(String run) {
+  /**
+   * Validates a run id and returns it.
+   *
+   * @throws IllegalArgumentException if the id is invalid
+   */
+public static String checkRun(String run) {
     if (!RUN.matcher(run).matches()) {
       throw new IllegalArgumentException(
           "a run id must be 1 to 16 characters of [0-9a-z], but was '" + run + "'");

@@ -1,8 +1,7 @@
 /**
- * The {@code converge-sync} protocol, which devices use to write to and read from a cluster: its
- * {@link dev.converge.edge.protocol.Frame frames} and their JSON encoding. See {@code
- * edge/protocol/PROTOCOL.md} for the specification and {@code edge/vectors} for
- * language-independent test vectors.
+ * The frames of the sync protocol, and the names and verdicts of writes.
+ *
+ * <p>This package is part of the API.
  */
 @NullMarked
 package dev.converge.edge.protocol;

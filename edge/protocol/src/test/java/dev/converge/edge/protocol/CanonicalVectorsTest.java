@@ -1,5 +1,9 @@
 package dev.converge.edge.protocol;
 
+import dev.converge.edge.protocol.internal.CanonicalJson;
+import dev.converge.edge.protocol.internal.Checksum;
+import dev.converge.edge.protocol.internal.FrameCodec;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

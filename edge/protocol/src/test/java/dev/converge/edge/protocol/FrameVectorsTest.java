@@ -1,5 +1,9 @@
 package dev.converge.edge.protocol;
 
+import dev.converge.edge.protocol.internal.FrameCodec;
+import dev.converge.edge.protocol.internal.FrameProblem;
+import dev.converge.edge.protocol.internal.Limits;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 

@@ -1,5 +1,7 @@
 package dev.converge.edge.protocol;
 
+import dev.converge.edge.protocol.internal.FrameCodec;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,10 +13,10 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.DynamicTest;
 
 /** The test vectors in {@code edge/vectors}: one test for each. */
-final class Vectors {
+public final class Vectors {
   private Vectors() {}
 
-  static List<DynamicTest> of(String file, Consumer<JsonNode> run) {
+  public static List<DynamicTest> of(String file, Consumer<JsonNode> run) {
     JsonNode vectors;
     try {
       vectors = FrameCodec.json(Files.readAllBytes(Path.of("..", "vectors", file + ".json")));

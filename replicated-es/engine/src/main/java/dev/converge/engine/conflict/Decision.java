@@ -1,6 +1,6 @@
 package dev.converge.engine.conflict;
 
-import dev.converge.crdt.platform.Backports;
+import dev.converge.crdt.internal.Backports;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package dev.converge.engine.conflict;
 
-import static dev.converge.crdt.platform.Backports.listOf;
+import static dev.converge.crdt.internal.Backports.listOf;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -3,8 +3,8 @@ package dev.converge.engine.event;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.crdt.platform.Hex;
-import dev.converge.crdt.platform.Sha256;
+import dev.converge.crdt.internal.Hex;
+import dev.converge.crdt.internal.Sha256;
 import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,10 @@
 package dev.converge.engine.event;
 
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.crdt.platform.Sha256;
+import dev.converge.crdt.internal.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -86,12 +87,12 @@ public final class EventFields {
   private final SortedMap<Integer, byte[]> values;
 
   /**
-   * A manual decision on an event that was set aside. For Converge's own modules; not part of the
-   * API.
+   * A manual decision on an event that was set aside.
    *
    * @param applies false if the event is dismissed
    */
-  public record Ruling(Dot event, boolean applies) {}
+  @InternalApi
+public record Ruling(Dot event, boolean applies) {}
 
   private EventFields(SortedMap<Integer, byte[]> values) {
     this.values = values;
@@ -227,10 +228,9 @@ public final class EventFields {
 
   /**
    * Returns a copy that marks its event as the manual decision on one that was set aside.
-   *
-   * <p>For Converge's own modules; not part of the API.
    */
-  public EventFields withRuling(Ruling ruling) {
+  @InternalApi
+public EventFields withRuling(Ruling ruling) {
     ReplicaId replica = ruling.event().replica();
     byte[] name = replica.name().getBytes(StandardCharsets.UTF_8);
     ByteBuffer value = ByteBuffer.allocate(RULING_HEADER + name.length);
@@ -240,10 +240,9 @@ public final class EventFields {
 
   /**
    * Returns the manual decision that the event stands for; null for other events.
-   *
-   * <p>For Converge's own modules; not part of the API.
    */
-  public @Nullable Ruling ruling() {
+  @InternalApi
+public @Nullable Ruling ruling() {
     byte[] value = values.get(RULING);
     if (value == null) {
       return null;
@@ -261,12 +260,11 @@ public final class EventFields {
    * Returns a copy that marks an event as one of a command's, which are set aside together. They
    * must have one time and consecutive dots. The only event of a command has no mark.
    *
-   * <p>For Converge's own modules; not part of the API.
-   *
    * @param index the event's position, from 0
    * @param count the number of the command's events, at most 65,536
    */
-  public EventFields inCommand(int index, int count) {
+  @InternalApi
+public EventFields inCommand(int index, int count) {
     if (index < 0 || index >= count || count > Character.MAX_VALUE + 1) {
       throw new IllegalArgumentException(
           "a command has 1 to 65,536 events, but got event " + index + " of " + count);
@@ -321,20 +319,18 @@ public final class EventFields {
 
   /**
    * Returns a copy that is {@linkplain #isCheckedAgainstTimers checked against timers}.
-   *
-   * <p>For Converge's own modules; not part of the API.
    */
-  public EventFields checkedAgainstTimers() {
+  @InternalApi
+public EventFields checkedAgainstTimers() {
     return with(TIMER_CHECK, new byte[] {1});
   }
 
   /**
    * Returns whether this is a recovered event that is a conflict if a timer has fired since it was
    * first written, or the ruling on such a conflict.
-   *
-   * <p>For Converge's own modules; not part of the API.
    */
-  public boolean isCheckedAgainstTimers() {
+  @InternalApi
+public boolean isCheckedAgainstTimers() {
     return values.containsKey(TIMER_CHECK);
   }
 

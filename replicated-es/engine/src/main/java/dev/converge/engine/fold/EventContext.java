@@ -1,5 +1,7 @@
 package dev.converge.engine.fold;
 
+import dev.converge.crdt.internal.InternalApi;
+
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -27,7 +29,8 @@ public final class EventContext {
   private @Nullable Supplier<List<Dot>> rivals;
   private @Nullable List<Dot> concurrentWith;
 
-  EventContext(
+  @InternalApi
+public EventContext(
       ReplicatedEvent<?> event,
       Decision<?> decision,
       UnaryOperator<Dot> counted,
@@ -165,7 +168,8 @@ public final class EventContext {
   }
 
   /** All events of a context precede its event, so counting them finds whether others do too. */
-  static boolean isConcurrent(EntityModel<?, ?> model, ReplicatedEvent<?> event, long preceding) {
+  @InternalApi
+public static boolean isConcurrent(EntityModel<?, ?> model, ReplicatedEvent<?> event, long preceding) {
     if (model.commutes()) {
       throw new IllegalStateException(
           "concurrent() depends on the order of events, so the entity's commutes() must return false");
@@ -185,7 +189,8 @@ public final class EventContext {
   }
 
   /** Ends the validity: the fold moves on, and a later look would see other rivals. */
-  void close() {
+  @InternalApi
+public void close() {
     rivals = null;
   }
 }

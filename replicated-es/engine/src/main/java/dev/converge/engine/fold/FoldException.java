@@ -1,5 +1,11 @@
 package dev.converge.engine.fold;
 
+import dev.converge.engine.internal.fold.Base;
+import dev.converge.engine.internal.fold.FoldOptions;
+import dev.converge.engine.internal.fold.IndexedConflict;
+
+import dev.converge.crdt.internal.InternalApi;
+
 import dev.converge.crdt.clock.Dot;
 import org.jspecify.annotations.Nullable;
 
@@ -40,14 +46,14 @@ public final class FoldException extends RuntimeException {
 
   /**
    * Returns the exception that another worker has reported.
-   *
-   * <p>For Converge's own modules; not part of the API.
    */
-  public static FoldException relayed(String message, Dot dot, @Nullable Throwable cause) {
+  @InternalApi
+public static FoldException relayed(String message, Dot dot, @Nullable Throwable cause) {
     return new FoldException(message, dot, cause);
   }
 
-  static FoldException threw(FoldOptions options, Dot dot, String who, Throwable cause) {
+  @InternalApi
+public static FoldException threw(FoldOptions options, Dot dot, String who, Throwable cause) {
     return new FoldException(options, dot, who + " threw", cause + MUST_ACCEPT, cause);
   }
 
@@ -56,7 +62,8 @@ public final class FoldException extends RuntimeException {
    *
    * @param did what it did
    */
-  static FoldException impure(
+  @InternalApi
+public static FoldException impure(
       FoldOptions options, Dot dot, String who, String did, String evidence) {
     return new FoldException(
         options,
@@ -72,7 +79,8 @@ public final class FoldException extends RuntimeException {
    * Records that the failed code had read the state or conflicting events. That explains neither an
    * error, nor a failure to provide the state, nor a forbidden read of it.
    */
-  FoldException inState() {
+  @InternalApi
+public FoldException inState() {
     dependsOnState =
         getCause() instanceof Exception thrown
             && !Base.hasFailedIn(thrown)
@@ -81,13 +89,15 @@ public final class FoldException extends RuntimeException {
   }
 
   /** Returns a copy of an exception from {@link #threw} with other advice. */
-  FoldException withAdvice(String advice) {
+  @InternalApi
+public FoldException withAdvice(String advice) {
     String message = String.valueOf(getMessage()).replace(MUST_ACCEPT + REMEDY, ". " + advice);
     return new FoldException(message, dot, getCause());
   }
 
   /** Returns whether the event might have been folded after other events. */
-  boolean dependsOnState() {
+  @InternalApi
+public boolean dependsOnState() {
     return dependsOnState;
   }
 

@@ -1,11 +1,7 @@
 /**
- * The fold, which computes a state from a set of events. All replicas fold the same events in the
- * same total order, so they converge even if the event handler is not commutative.
+ * What an application sees of the fold: an entity's model, the context of an event, and outcomes.
  *
- * <p>{@link dev.converge.engine.fold.NaiveFold} is the specification. {@link
- * dev.converge.engine.fold.IndexedFold} computes the same results incrementally, and replaces
- * events that are no longer needed with a snapshot ({@link
- * dev.converge.engine.fold.FoldCheckpoint}).
+ * <p>This package is part of the API.
  */
 @NullMarked
 package dev.converge.engine.fold;

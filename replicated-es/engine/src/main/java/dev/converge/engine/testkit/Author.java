@@ -1,9 +1,11 @@
 package dev.converge.engine.testkit;
 
+import dev.converge.crdt.internal.InternalApi;
+
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.conflict.Escalation;
-import dev.converge.engine.fold.NaiveFold;
+import dev.converge.engine.internal.fold.NaiveFold;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +21,8 @@ public final class Author<S> {
   private final Supplier<? extends NaiveFold.Result<S, ?>> folding;
   private NaiveFold.@Nullable Result<S, ?> folded;
 
-  Author(Dot dot, CausalContext context, Supplier<? extends NaiveFold.Result<S, ?>> folding) {
+  @InternalApi
+public Author(Dot dot, CausalContext context, Supplier<? extends NaiveFold.Result<S, ?>> folding) {
     this.dot = dot;
     this.context = context;
     this.folding = folding;

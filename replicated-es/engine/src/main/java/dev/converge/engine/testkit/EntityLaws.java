@@ -1,18 +1,20 @@
 package dev.converge.engine.testkit;
 
-import static dev.converge.crdt.platform.Backports.listOf;
+import dev.converge.engine.testkit.internal.RandomHistories;
+
+import static dev.converge.crdt.internal.Backports.listOf;
 
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.fold.CopyingModel;
+import dev.converge.engine.internal.fold.CopyingModel;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.FoldException;
-import dev.converge.engine.fold.FoldOptions;
+import dev.converge.engine.internal.fold.FoldOptions;
 import dev.converge.engine.fold.Folded;
-import dev.converge.engine.fold.IndexedFold;
+import dev.converge.engine.internal.fold.IndexedFold;
 import dev.converge.engine.fold.ModelSource;
-import dev.converge.engine.fold.NaiveFold;
-import dev.converge.engine.fold.SetAside;
+import dev.converge.engine.internal.fold.NaiveFold;
+import dev.converge.engine.internal.fold.SetAside;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

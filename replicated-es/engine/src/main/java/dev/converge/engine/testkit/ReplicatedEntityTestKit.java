@@ -1,16 +1,19 @@
 package dev.converge.engine.testkit;
 
-import static dev.converge.crdt.platform.Backports.listOf;
+import dev.converge.engine.testkit.internal.CommandHandler;
+import dev.converge.engine.testkit.internal.CommandOutcome;
+
+import static dev.converge.crdt.internal.Backports.listOf;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.fold.CopyingModel;
+import dev.converge.engine.internal.fold.CopyingModel;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.Folded;
-import dev.converge.engine.fold.NaiveFold;
-import dev.converge.engine.replica.TimerItem;
+import dev.converge.engine.internal.fold.NaiveFold;
+import dev.converge.engine.internal.replica.TimerItem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

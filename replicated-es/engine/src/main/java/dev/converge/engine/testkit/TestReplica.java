@@ -1,6 +1,9 @@
 package dev.converge.engine.testkit;
 
-import static dev.converge.crdt.platform.Backports.listOf;
+import dev.converge.engine.testkit.internal.CommandHandler;
+import dev.converge.engine.testkit.internal.CommandOutcome;
+
+import static dev.converge.crdt.internal.Backports.listOf;
 
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
@@ -12,19 +15,19 @@ import dev.converge.engine.conflict.Escalation;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.fold.CopyingModel;
+import dev.converge.engine.internal.fold.CopyingModel;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.FoldException;
-import dev.converge.engine.fold.FoldOptions;
-import dev.converge.engine.fold.FoldRules;
+import dev.converge.engine.internal.fold.FoldOptions;
+import dev.converge.engine.internal.fold.FoldRules;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.Judged;
-import dev.converge.engine.fold.SetAside;
-import dev.converge.engine.replica.EntityFrontier;
-import dev.converge.engine.replica.EntityReplica;
-import dev.converge.engine.sync.AdmitResult;
-import dev.converge.engine.sync.SyncBatch;
-import dev.converge.engine.sync.SyncLimits;
+import dev.converge.engine.internal.fold.SetAside;
+import dev.converge.engine.internal.replica.EntityFrontier;
+import dev.converge.engine.internal.replica.EntityReplica;
+import dev.converge.engine.internal.sync.AdmitResult;
+import dev.converge.engine.internal.sync.SyncBatch;
+import dev.converge.engine.internal.sync.SyncLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,6 +5,8 @@
  * requirements of the fold. Unlike the rest of the engine, this package uses seeded randomness and
  * reads the clock, in order to detect handlers that depend on time. It requires no test framework;
  * failures are thrown as {@link java.lang.AssertionError}.
+ *
+ * <p>This package is part of the API.
  */
 @NullMarked
 package dev.converge.engine.testkit;

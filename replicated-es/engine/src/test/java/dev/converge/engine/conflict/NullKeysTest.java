@@ -3,7 +3,7 @@ package dev.converge.engine.conflict;
 import static dev.converge.engine.support.Events.event;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.engine.fold.NaiveFold;
+import dev.converge.engine.internal.fold.NaiveFold;
 import dev.converge.engine.support.Models.Model;
 import dev.converge.engine.support.Note;
 import java.util.Collections;

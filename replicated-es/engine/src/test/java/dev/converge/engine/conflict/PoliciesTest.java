@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
-import dev.converge.engine.fold.NaiveFold;
+import dev.converge.engine.internal.fold.NaiveFold;
 import dev.converge.engine.support.Models.Model;
 import dev.converge.engine.support.Note;
 import dev.converge.engine.support.RandomHistory;

@@ -1,5 +1,7 @@
 package dev.converge.engine.fold;
 
+import dev.converge.engine.internal.fold.IndexedFold;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.engine.event.ReplicatedEvent;

@@ -1,5 +1,8 @@
 package dev.converge.engine.fold;
 
+import dev.converge.engine.internal.fold.IndexedFold;
+import dev.converge.engine.internal.fold.NaiveFold;
+
 import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.CreatePolicy;
 import dev.converge.engine.conflict.DeletePolicy;
@@ -9,7 +12,7 @@ import dev.converge.engine.support.Models;
 import dev.converge.engine.support.Note;
 import dev.converge.engine.support.RandomHistory;
 import dev.converge.engine.support.Seeds;
-import dev.converge.engine.testkit.RandomHistories;
+import dev.converge.engine.testkit.internal.RandomHistories;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

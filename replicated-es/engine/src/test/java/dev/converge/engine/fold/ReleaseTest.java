@@ -1,5 +1,11 @@
 package dev.converge.engine.fold;
 
+import dev.converge.engine.internal.fold.FoldCheckpoint;
+import dev.converge.engine.internal.fold.FoldOptions;
+import dev.converge.engine.internal.fold.FoldRules;
+import dev.converge.engine.internal.fold.IndexedFold;
+import dev.converge.engine.internal.fold.NaiveFold;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.CausalContext;
@@ -17,7 +23,7 @@ import dev.converge.engine.support.Models;
 import dev.converge.engine.support.Note;
 import dev.converge.engine.support.RandomHistory;
 import dev.converge.engine.support.Seeds;
-import dev.converge.engine.testkit.RandomHistories;
+import dev.converge.engine.testkit.internal.RandomHistories;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

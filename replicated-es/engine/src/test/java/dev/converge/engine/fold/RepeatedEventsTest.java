@@ -1,5 +1,10 @@
 package dev.converge.engine.fold;
 
+import dev.converge.engine.internal.fold.FoldCheckpoint;
+import dev.converge.engine.internal.fold.FoldOptions;
+import dev.converge.engine.internal.fold.IndexedFold;
+import dev.converge.engine.internal.fold.NaiveFold;
+
 import static dev.converge.engine.support.Events.event;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,9 @@
 package dev.converge.engine.fold;
 
+import dev.converge.engine.internal.fold.FoldOptions;
+import dev.converge.engine.internal.fold.IndexedFold;
+import dev.converge.engine.internal.fold.NaiveFold;
+
 import static dev.converge.engine.support.Events.event;
 import static dev.converge.engine.support.Wallet.change;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,7 +25,7 @@ import dev.converge.engine.support.RandomHistory;
 import dev.converge.engine.support.Wallet;
 import dev.converge.engine.testkit.EntityLaws;
 import dev.converge.engine.testkit.LawViolation;
-import dev.converge.engine.testkit.RandomHistories;
+import dev.converge.engine.testkit.internal.RandomHistories;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;

@@ -4,7 +4,7 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.membership.EventRecoveryPlan;
+import dev.converge.engine.internal.membership.EventRecoveryPlan;
 import dev.converge.engine.support.Note;
 import java.util.ArrayList;
 import java.util.List;

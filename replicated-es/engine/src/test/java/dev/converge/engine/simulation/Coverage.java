@@ -1,6 +1,6 @@
 package dev.converge.engine.simulation;
 
-import dev.converge.engine.membership.MembershipMessage;
+import dev.converge.engine.internal.membership.MembershipMessage;
 import java.util.Map;
 
 /**

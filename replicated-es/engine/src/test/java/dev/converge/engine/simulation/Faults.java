@@ -2,9 +2,9 @@ package dev.converge.engine.simulation;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.membership.Change;
-import dev.converge.engine.membership.EpochChange;
-import dev.converge.engine.membership.Membership;
+import dev.converge.engine.internal.membership.Change;
+import dev.converge.engine.internal.membership.EpochChange;
+import dev.converge.engine.internal.membership.Membership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

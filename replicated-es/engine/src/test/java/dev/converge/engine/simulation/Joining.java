@@ -1,11 +1,11 @@
 package dev.converge.engine.simulation;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.engine.membership.Admission;
-import dev.converge.engine.membership.EpochChange;
-import dev.converge.engine.membership.JoinRecord;
-import dev.converge.engine.membership.Membership;
-import dev.converge.engine.membership.MembershipMessage;
+import dev.converge.engine.internal.membership.Admission;
+import dev.converge.engine.internal.membership.EpochChange;
+import dev.converge.engine.internal.membership.JoinRecord;
+import dev.converge.engine.internal.membership.Membership;
+import dev.converge.engine.internal.membership.MembershipMessage;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

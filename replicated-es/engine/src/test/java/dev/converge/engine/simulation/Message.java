@@ -2,10 +2,10 @@ package dev.converge.engine.simulation;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.frontier.Promise;
-import dev.converge.engine.membership.JoinRecord;
-import dev.converge.engine.membership.Membership;
-import dev.converge.engine.membership.MembershipMessage;
+import dev.converge.engine.internal.frontier.Promise;
+import dev.converge.engine.internal.membership.JoinRecord;
+import dev.converge.engine.internal.membership.Membership;
+import dev.converge.engine.internal.membership.MembershipMessage;
 import java.util.List;
 import java.util.Map;
 

@@ -1,9 +1,9 @@
 package dev.converge.engine.simulation;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.engine.membership.EpochChange;
-import dev.converge.engine.membership.Membership;
-import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.engine.internal.membership.EpochChange;
+import dev.converge.engine.internal.membership.Membership;
+import dev.converge.engine.internal.membership.ReplicaSet;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

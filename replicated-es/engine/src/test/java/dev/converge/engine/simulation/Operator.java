@@ -1,12 +1,12 @@
 package dev.converge.engine.simulation;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.engine.membership.Admission;
-import dev.converge.engine.membership.Change;
-import dev.converge.engine.membership.EpochChange;
-import dev.converge.engine.membership.Membership;
-import dev.converge.engine.membership.ReplicaSet;
-import dev.converge.engine.membership.Roster;
+import dev.converge.engine.internal.membership.Admission;
+import dev.converge.engine.internal.membership.Change;
+import dev.converge.engine.internal.membership.EpochChange;
+import dev.converge.engine.internal.membership.Membership;
+import dev.converge.engine.internal.membership.ReplicaSet;
+import dev.converge.engine.internal.membership.Roster;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.converge.engine.simulation;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.engine.membership.Change;
-import dev.converge.engine.membership.JoinRecord;
-import dev.converge.engine.membership.Roster;
+import dev.converge.engine.internal.membership.Change;
+import dev.converge.engine.internal.membership.JoinRecord;
+import dev.converge.engine.internal.membership.Roster;
 
 /**
  * The return of a suspended member: it drops its tail, changes its incarnation, and asks to be

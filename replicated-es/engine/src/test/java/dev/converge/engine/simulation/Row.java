@@ -3,7 +3,7 @@ package dev.converge.engine.simulation;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.membership.JoinRecord;
+import dev.converge.engine.internal.membership.JoinRecord;
 import dev.converge.engine.support.Note;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.replica.EntityReplica;
+import dev.converge.engine.internal.replica.EntityReplica;
 import dev.converge.engine.support.Events;
 import dev.converge.engine.support.Note;
 import java.util.List;

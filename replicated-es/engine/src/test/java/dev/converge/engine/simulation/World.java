@@ -1,7 +1,7 @@
 package dev.converge.engine.simulation;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.engine.internal.membership.ReplicaSet;
 import dev.converge.engine.support.Models.Model;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -7,7 +7,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.fold.FoldRules;
+import dev.converge.engine.internal.fold.FoldRules;
 import org.jspecify.annotations.Nullable;
 
 /** Events made by hand. */

@@ -7,7 +7,7 @@ import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.EventFields.Ruling;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.testkit.Author;
-import dev.converge.engine.testkit.RandomHistories;
+import dev.converge.engine.testkit.internal.RandomHistories;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

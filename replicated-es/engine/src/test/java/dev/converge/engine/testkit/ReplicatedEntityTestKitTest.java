@@ -1,5 +1,7 @@
 package dev.converge.engine.testkit;
 
+import dev.converge.engine.testkit.internal.CommandOutcome;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

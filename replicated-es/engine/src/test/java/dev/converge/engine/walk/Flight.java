@@ -2,8 +2,8 @@ package dev.converge.engine.walk;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.frontier.Promise;
-import dev.converge.engine.membership.MembershipMessage;
+import dev.converge.engine.internal.frontier.Promise;
+import dev.converge.engine.internal.membership.MembershipMessage;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

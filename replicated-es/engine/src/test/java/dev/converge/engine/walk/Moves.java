@@ -1,14 +1,14 @@
 package dev.converge.engine.walk;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.engine.membership.Admission;
-import dev.converge.engine.membership.Change;
-import dev.converge.engine.membership.EpochChange;
-import dev.converge.engine.membership.JoinRecord;
-import dev.converge.engine.membership.MembershipEffect;
-import dev.converge.engine.membership.MembershipInput;
-import dev.converge.engine.membership.ReplicaLifecycle;
-import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.engine.internal.membership.Admission;
+import dev.converge.engine.internal.membership.Change;
+import dev.converge.engine.internal.membership.EpochChange;
+import dev.converge.engine.internal.membership.JoinRecord;
+import dev.converge.engine.internal.membership.MembershipEffect;
+import dev.converge.engine.internal.membership.MembershipInput;
+import dev.converge.engine.internal.membership.ReplicaLifecycle;
+import dev.converge.engine.internal.membership.ReplicaSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

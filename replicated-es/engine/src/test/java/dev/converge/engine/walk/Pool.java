@@ -2,8 +2,8 @@ package dev.converge.engine.walk;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.engine.membership.Membership;
-import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.engine.internal.membership.Membership;
+import dev.converge.engine.internal.membership.ReplicaSet;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

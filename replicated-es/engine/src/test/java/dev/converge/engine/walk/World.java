@@ -4,7 +4,7 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.membership.ReplicaLifecycle;
+import dev.converge.engine.internal.membership.ReplicaLifecycle;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

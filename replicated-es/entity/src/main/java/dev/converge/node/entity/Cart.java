@@ -1,6 +1,12 @@
 package dev.converge.node.entity;
 
-import static dev.converge.crdt.platform.Backports.listOf;
+import dev.converge.entity.internal.builtin.Decisions;
+import dev.converge.entity.internal.builtin.NotLoaded;
+import dev.converge.entity.internal.builtin.SortedTree;
+
+import dev.converge.crdt.internal.InternalApi;
+
+import static dev.converge.crdt.internal.Backports.listOf;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.conflict.ConflictResolver;
@@ -19,7 +25,7 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.StaleCommands;
-import dev.converge.pekko.types.BuiltInEntity;
+import dev.converge.entity.internal.types.BuiltInEntity;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -73,7 +79,8 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
       SortedMap<String, Map<Dot, Contribution>> items,
       SortedSet<Dot> checkouts,
       SortedSet<Dot> expiries) {
-    static final State EMPTY =
+    @InternalApi
+public static final State EMPTY =
         new State(Collections.emptySortedMap(), Collections.emptySortedSet());
 
     /** Copies the items, unless they are those of another state. */
@@ -95,7 +102,8 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
       return isExpired() ? EMPTY : this;
     }
 
-    boolean isEmpty() {
+    @InternalApi
+public boolean isEmpty() {
       return items.isEmpty() && checkouts.isEmpty();
     }
 

@@ -1,5 +1,7 @@
 package dev.converge.node.entity;
 
+import dev.converge.entity.internal.builtin.Decisions;
+
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;

@@ -1,5 +1,8 @@
 package dev.converge.node.entity;
 
+import dev.converge.entity.internal.builtin.Decisions;
+import dev.converge.entity.internal.builtin.RecoveredChange;
+
 import dev.converge.engine.conflict.Conflict;
 import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Decision;

@@ -1,5 +1,11 @@
 package dev.converge.node.entity;
 
+import dev.converge.entity.internal.builtin.JsonStates;
+import dev.converge.entity.internal.builtin.KeyedJson;
+import dev.converge.entity.internal.builtin.SortedTree;
+
+import dev.converge.crdt.internal.InternalApi;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BigIntegerNode;
@@ -9,7 +15,7 @@ import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
-import dev.converge.pekko.BuiltInTypes;
+import dev.converge.entity.internal.BuiltInTypes;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EventCodec;
 import java.math.BigInteger;
@@ -74,7 +80,7 @@ public final class CartType implements HostedType<CartEvent, CartEvent, Cart.Sta
     }
 
     @Override
-    JsonNode form(Cart.State state) {
+    public JsonNode form(Cart.State state) {
       ObjectNode items = Json.object();
       state.items().forEach((item, parts) -> items.set(item, form(parts)));
       ObjectNode node = Json.object();
@@ -96,7 +102,7 @@ public final class CartType implements HostedType<CartEvent, CartEvent, Cart.Sta
     }
 
     @Override
-    Cart.State state(JsonNode form) {
+    public Cart.State state(JsonNode form) {
       SortedMap<String, Map<Dot, Cart.Contribution>> items = new TreeMap<>();
       for (Map.Entry<String, JsonNode> item : part(form, "items").properties()) {
         Map<Dot, Cart.Contribution> parts = new TreeMap<>();
@@ -159,7 +165,8 @@ public final class CartType implements HostedType<CartEvent, CartEvent, Cart.Sta
   }
 
   /** See {@link KeyedJson#of}. */
-  @Nullable KeyedJson<?> keyed(Cart.State state, boolean isCodec) {
+  @InternalApi
+public @Nullable KeyedJson<?> keyed(Cart.State state, boolean isCodec) {
     if (state.visible().items().size() < KeyedJson.MIN_MEMBERS) {
       return null;
     }

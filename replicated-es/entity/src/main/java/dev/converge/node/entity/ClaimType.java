@@ -1,5 +1,7 @@
 package dev.converge.node.entity;
 
+import dev.converge.entity.internal.builtin.JsonStates;
+
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -10,16 +12,16 @@ import dev.converge.engine.fold.EventContext;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
-import dev.converge.pekko.BuiltInTypes;
+import dev.converge.entity.internal.BuiltInTypes;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.CommandUser;
-import dev.converge.pekko.DefaultLevels;
+import dev.converge.entity.internal.DefaultLevels;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.types.BatchRestrictions;
-import dev.converge.pekko.value.BuiltInCode;
+import dev.converge.entity.internal.types.BatchRestrictions;
+import dev.converge.entity.internal.value.BuiltInCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -188,12 +190,12 @@ public final class ClaimType
     }
 
     @Override
-    JsonNode form(State state) {
+    public JsonNode form(State state) {
       return json(Json.object(), state.owner(), state.value());
     }
 
     @Override
-    State state(JsonNode form) {
+    public State state(JsonNode form) {
       return new State(form.path("owner").textValue(), form.path("value").textValue());
     }
   }

@@ -1,6 +1,6 @@
 package dev.converge.node.entity;
 
-import static dev.converge.crdt.platform.Backports.listOf;
+import static dev.converge.crdt.internal.Backports.listOf;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -20,11 +20,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
-import dev.converge.pekko.types.Language;
-import dev.converge.pekko.types.Obstacles;
-import dev.converge.pekko.types.ReplyRefs;
-import dev.converge.pekko.types.ScalaDefaults;
-import dev.converge.pekko.types.TypeGraph;
+import dev.converge.entity.internal.types.Language;
+import dev.converge.entity.internal.types.Obstacles;
+import dev.converge.entity.internal.types.ReplyRefs;
+import dev.converge.entity.internal.types.ScalaDefaults;
+import dev.converge.entity.internal.types.TypeGraph;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;

@@ -14,7 +14,7 @@ import com.fasterxml.jackson.databind.deser.std.NumberDeserializers;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
-import dev.converge.node.json.Numbers;
+import dev.converge.entity.internal.json.Numbers;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
-import dev.converge.node.json.Numbers;
+import dev.converge.entity.internal.json.Numbers;
 import dev.converge.node.json.Schemas;
 import dev.converge.pekko.EntityType;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,7 @@
 package dev.converge.node.entity;
 
+import dev.converge.entity.internal.builtin.JsonStates;
+
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -8,14 +10,14 @@ import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
-import dev.converge.pekko.BuiltInTypes;
+import dev.converge.entity.internal.BuiltInTypes;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.types.AuthorOnNode;
-import dev.converge.pekko.types.ReplaceableStates;
-import dev.converge.pekko.value.BuiltInCode;
+import dev.converge.entity.internal.types.AuthorOnNode;
+import dev.converge.entity.internal.types.ReplaceableStates;
+import dev.converge.entity.internal.value.BuiltInCode;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
@@ -191,12 +193,12 @@ public final class LeaseType
     }
 
     @Override
-    JsonNode form(State state) {
+    public JsonNode form(State state) {
       return json(Json.object(), state);
     }
 
     @Override
-    State state(JsonNode form) {
+    public State state(JsonNode form) {
       return new State(
           form.path("owner").textValue(),
           part(form, "token").longValue(),

@@ -1,5 +1,9 @@
 package dev.converge.node.entity;
 
+import dev.converge.entity.internal.builtin.JsonValues;
+
+import dev.converge.crdt.internal.InternalApi;
+
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -20,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param value the operand; JSON null for {@code unset}
  */
 public record PathEdit(Op op, List<String> path, JsonNode value) {
-  static final int MAX_DEPTH = 32;
+  @InternalApi
+public static final int MAX_DEPTH = 32;
 
   /** The kinds of change. */
   public enum Op {
@@ -35,7 +40,8 @@ public record PathEdit(Op op, List<String> path, JsonNode value) {
     /** Removes the elements of an array that are equal or have the same {@code id}. */
     PULL;
 
-    String text() {
+    @InternalApi
+public String text() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
@@ -96,7 +102,8 @@ public record PathEdit(Op op, List<String> path, JsonNode value) {
     return op == Op.UNSET ? json : json.set("value", value);
   }
 
-  String dotted() {
+  @InternalApi
+public String dotted() {
     return String.join(".", path);
   }
 
@@ -111,12 +118,14 @@ public record PathEdit(Op op, List<String> path, JsonNode value) {
   }
 
   /** Tells whether the result is independent of the value that was there. */
-  boolean assigns() {
+  @InternalApi
+public boolean assigns() {
     return op == Op.SET || op == Op.UNSET;
   }
 
   /** Tells whether one of the two paths begins with the other. */
-  boolean overlaps(PathEdit other) {
+  @InternalApi
+public boolean overlaps(PathEdit other) {
     int common = Math.min(path.size(), other.path.size());
     return path.subList(0, common).equals(other.path.subList(0, common));
   }

@@ -1,5 +1,10 @@
 package dev.converge.node.entity;
 
+import dev.converge.entity.internal.builtin.Document;
+import dev.converge.entity.internal.builtin.SealedValue;
+
+import dev.converge.crdt.internal.InternalApi;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Set;
 
@@ -37,7 +42,8 @@ public record SealedFields(Set<String> names) {
   }
 
   /** Refuses a command that would store plaintext in one of the fields. */
-  void check(Document.Command command) {
+  @InternalApi
+public void check(Document.Command command) {
     if (names.isEmpty()) {
       return;
     }
@@ -50,7 +56,8 @@ public record SealedFields(Set<String> names) {
     }
   }
 
-  void check(PathEdit edit) {
+  @InternalApi
+public void check(PathEdit edit) {
     if (contains(edit.field()) && !edit.assignsField()) {
       throw new IllegalArgumentException(
           "field '" + edit.field() + "' is sealed: it can only be set or unset as a whole");

@@ -1,6 +1,11 @@
 package dev.converge.node.json;
 
-import static dev.converge.crdt.platform.Backports.listOf;
+import dev.converge.entity.internal.json.Form;
+import dev.converge.entity.internal.json.Numbers;
+
+import dev.converge.crdt.internal.InternalApi;
+
+import static dev.converge.crdt.internal.Backports.listOf;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BigIntegerNode;
@@ -42,7 +47,8 @@ public final class Fields {
   }
 
   /** Has an example for whatever is asked for, and lets {@code form} know of it. */
-  static Fields asking(Form form) {
+  @InternalApi
+public static Fields asking(Form form) {
     return new Fields("an example", Json.object(), form);
   }
 

@@ -1,5 +1,7 @@
 package dev.converge.node.json;
 
+import dev.converge.entity.internal.json.Numbers;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;

@@ -1,5 +1,9 @@
 package dev.converge.node.json;
 
+import dev.converge.entity.internal.json.Numbers;
+
+import dev.converge.crdt.internal.InternalApi;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -193,7 +197,8 @@ public final class Json {
   }
 
   /** Writes as {@link #show} does. */
-  static JsonGenerator showing(ByteArrayOutputStream bytes) {
+  @InternalApi
+public static JsonGenerator showing(ByteArrayOutputStream bytes) {
     try {
       return Numbers.showing(MAPPER.createGenerator(bytes))
           .enable(JsonGenerator.Feature.COMBINE_UNICODE_SURROGATES_IN_UTF8);
@@ -203,7 +208,8 @@ public final class Json {
   }
 
   /** Writes {@code node} as a part of more. */
-  static void write(JsonNode node, JsonGenerator to) throws IOException {
+  @InternalApi
+public static void write(JsonNode node, JsonGenerator to) throws IOException {
     if (node.isTextual()) {
       to.writeString(node.textValue()); // as most are, and it takes no serializer
     } else {

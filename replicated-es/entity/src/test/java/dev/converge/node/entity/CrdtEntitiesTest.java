@@ -1,5 +1,13 @@
 package dev.converge.node.entity;
 
+import dev.converge.entity.internal.builtin.Document;
+import dev.converge.entity.internal.builtin.DocumentPolicy;
+import dev.converge.entity.internal.builtin.ListType;
+import dev.converge.entity.internal.builtin.SequenceCommand;
+import dev.converge.entity.internal.builtin.SequenceDelta;
+import dev.converge.entity.internal.builtin.TextType;
+import dev.converge.entity.internal.builtin.ValueType;
+
 import static dev.converge.node.entity.JsonRig.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,8 +1,12 @@
 package dev.converge.node.entity;
 
-import static dev.converge.node.entity.DocumentPolicy.OnCreateCreate.MERGE;
-import static dev.converge.node.entity.DocumentPolicy.OnDeleteUpdate.DELETE_WINS;
-import static dev.converge.node.entity.DocumentPolicy.Resolver.MANUAL;
+import dev.converge.entity.internal.builtin.Document;
+import dev.converge.entity.internal.builtin.DocumentEvent;
+import dev.converge.entity.internal.builtin.DocumentPolicy;
+
+import static dev.converge.entity.internal.builtin.DocumentPolicy.OnCreateCreate.MERGE;
+import static dev.converge.entity.internal.builtin.DocumentPolicy.OnDeleteUpdate.DELETE_WINS;
+import static dev.converge.entity.internal.builtin.DocumentPolicy.Resolver.MANUAL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.datatype.jsr310.deser.LocalDateDeserializer;
 import com.fasterxml.jackson.datatype.jsr310.ser.LocalDateSerializer;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.json.BadInputException;
-import dev.converge.node.json.Form;
+import dev.converge.entity.internal.json.Form;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;

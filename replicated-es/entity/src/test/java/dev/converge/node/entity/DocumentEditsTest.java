@@ -1,11 +1,14 @@
 package dev.converge.node.entity;
 
+import dev.converge.entity.internal.builtin.Document;
+import dev.converge.entity.internal.builtin.DocumentEvent;
+
 import static dev.converge.node.entity.JsonRig.documents;
 import static dev.converge.node.entity.JsonRig.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.converge.node.entity.DocumentPolicy.Resolver;
+import dev.converge.entity.internal.builtin.DocumentPolicy.Resolver;
 import dev.converge.node.json.BadInputException;
 import java.util.List;
 import java.util.Map;

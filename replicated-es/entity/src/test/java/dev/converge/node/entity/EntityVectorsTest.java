@@ -1,5 +1,12 @@
 package dev.converge.node.entity;
 
+import dev.converge.entity.internal.builtin.CounterType;
+import dev.converge.entity.internal.builtin.DocumentPolicy;
+import dev.converge.entity.internal.builtin.ListType;
+import dev.converge.entity.internal.builtin.PathEdits;
+import dev.converge.entity.internal.builtin.TextType;
+import dev.converge.entity.internal.builtin.ValueType;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

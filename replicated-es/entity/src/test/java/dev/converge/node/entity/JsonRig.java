@@ -1,5 +1,8 @@
 package dev.converge.node.entity;
 
+import dev.converge.entity.internal.builtin.DocumentPolicy;
+import dev.converge.entity.internal.builtin.DocumentType;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,16 +12,16 @@ import dev.converge.pekko.Effect;
 import java.nio.charset.StandardCharsets;
 
 /** A {@link Rig} that takes commands and shows states as HTTP does. */
-final class JsonRig<C, E, S> {
-  final Rig<C, E, S> rig;
+public final class JsonRig<C, E, S> {
+  public final Rig<C, E, S> rig;
   private final HostedType<C, E, S> type;
 
-  JsonRig(String name, HostedType<C, E, S> type) {
+  public JsonRig(String name, HostedType<C, E, S> type) {
     this.type = type;
     this.rig = new Rig<>(name, type.type().factory().apply("id"), type.type().events());
   }
 
-  static DocumentType documents(DocumentPolicy.Resolver resolver) {
+  public static DocumentType documents(DocumentPolicy.Resolver resolver) {
     return new DocumentType(
         "note",
         new DocumentPolicy(
@@ -28,11 +31,11 @@ final class JsonRig<C, E, S> {
   }
 
   /** Reads JSON that has single quotes for double ones. */
-  static JsonNode json(String text) {
+  public static JsonNode json(String text) {
     return Json.read(text.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
   }
 
-  void run(long millis, String command) {
+  public void run(long millis, String command) {
     run(millis, millis, json(command));
   }
 
@@ -48,12 +51,12 @@ final class JsonRig<C, E, S> {
     rig.run(millis, command);
   }
 
-  JsonNode shown() {
+  public JsonNode shown() {
     return type.state(rig.state());
   }
 
   /** Exchanges all events, and returns a part of the state on which both then agree. */
-  String meet(JsonRig<C, E, S> other, String part) {
+  public String meet(JsonRig<C, E, S> other, String part) {
     Rig.meet(rig, other.rig);
     assertThat(rig.state()).isEqualTo(other.rig.state());
     return shown().get(part).toString().replace('"', '\'');

@@ -8,10 +8,10 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.fold.FoldRules;
-import dev.converge.engine.membership.EventRecoveryPlan;
-import dev.converge.engine.replica.EntityReplica;
-import dev.converge.engine.sync.SyncLimits;
+import dev.converge.engine.internal.fold.FoldRules;
+import dev.converge.engine.internal.membership.EventRecoveryPlan;
+import dev.converge.engine.internal.replica.EntityReplica;
+import dev.converge.engine.internal.sync.SyncLimits;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EventCodec;
@@ -22,12 +22,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One entity at one replica, with a clock that a test turns by hand. */
-final class Rig<C, E, S> {
+public final class Rig<C, E, S> {
   private final ReplicatedEntity<C, E, S> entity;
   private final EventCodec<E> codec;
   private final EntityReplica<S, E> replica;
 
-  Rig(String name, ReplicatedEntity<C, E, S> entity, EventCodec<E> codec) {
+  public Rig(String name, ReplicatedEntity<C, E, S> entity, EventCodec<E> codec) {
     this.entity = entity;
     this.codec = codec;
     this.replica =
@@ -35,7 +35,7 @@ final class Rig<C, E, S> {
   }
 
   /** Runs a command at wall time {@code millis}; false if the entity refuses. */
-  boolean run(long millis, C command) {
+  public boolean run(long millis, C command) {
     return run(millis, command, null, replica.context());
   }
 
@@ -111,7 +111,7 @@ final class Rig<C, E, S> {
   }
 
   /** Takes in all that {@code other} holds. */
-  void pull(Rig<C, E, S> other) {
+  public void pull(Rig<C, E, S> other) {
     List<ReplicatedEvent<E>> missing =
         other.replica.missingFor(replica.vector(), SyncLimits.events(1_000)).events();
     replica.applied(replica.admit(missing).toPersist());
@@ -122,7 +122,7 @@ final class Rig<C, E, S> {
     return replica.context();
   }
 
-  S state() {
+  public S state() {
     return replica.state();
   }
 
@@ -137,7 +137,7 @@ final class Rig<C, E, S> {
   }
 
   /** Exchanges all events between two replicas. */
-  static <C, E, S> void meet(Rig<C, E, S> a, Rig<C, E, S> b) {
+  public static <C, E, S> void meet(Rig<C, E, S> a, Rig<C, E, S> b) {
     a.pull(b);
     b.pull(a);
   }

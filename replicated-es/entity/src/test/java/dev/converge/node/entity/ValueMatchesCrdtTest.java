@@ -1,5 +1,9 @@
 package dev.converge.node.entity;
 
+import dev.converge.entity.internal.builtin.Value;
+import dev.converge.entity.internal.builtin.ValueOperation;
+import dev.converge.entity.internal.builtin.ValueType;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;

@@ -5,7 +5,7 @@ import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.changes.TimedPositions;
-import dev.converge.pekko.remote.Wire;
+import dev.converge.replica.remote.Wire;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;

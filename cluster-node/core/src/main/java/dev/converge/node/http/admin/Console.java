@@ -2,7 +2,7 @@ package dev.converge.node.http.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.converge.crdt.platform.Sha256;
+import dev.converge.crdt.internal.Sha256;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Router;

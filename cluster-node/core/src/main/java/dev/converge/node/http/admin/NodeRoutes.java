@@ -2,9 +2,9 @@ package dev.converge.node.http.admin;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.node.cluster.ClusterRuntime;
+import dev.converge.node.cluster.internal.ClusterRuntime;
 import dev.converge.node.cluster.Faults;
-import dev.converge.node.cluster.TopologyEndpoint;
+import dev.converge.node.cluster.internal.TopologyEndpoint;
 import dev.converge.node.health.Cause;
 import dev.converge.node.health.Health;
 import dev.converge.node.http.Access;

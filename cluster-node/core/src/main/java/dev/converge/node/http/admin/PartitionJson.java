@@ -2,10 +2,10 @@ package dev.converge.node.http.admin;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.node.cluster.PartitionStatus;
+import dev.converge.node.cluster.internal.PartitionStatus;
 import dev.converge.node.json.Json;
-import dev.converge.pekko.membership.ReplicasStatus;
-import dev.converge.pekko.partition.PartitionId;
+import dev.converge.replica.membership.state.ReplicasStatus;
+import dev.converge.replica.partition.PartitionId;
 import java.util.List;
 
 /** The field {@code partitions} of the status routes, which a node with one partition omits. */

@@ -1,11 +1,11 @@
 package dev.converge.node.http.admin;
 
-import dev.converge.node.cluster.PartitionRemarks;
+import dev.converge.node.cluster.internal.PartitionRemarks;
 import dev.converge.node.http.Problem;
 import dev.converge.node.json.Json;
-import dev.converge.pekko.membership.MembershipException;
-import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.replica.membership.state.MembershipException;
+import dev.converge.replica.partition.PartitionId;
+import dev.converge.replica.threads.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.converge.node.http.admin;
 
-import dev.converge.node.cluster.ClusterRuntime;
-import dev.converge.node.cluster.PartitionStatus;
-import dev.converge.node.cluster.ReplicaCalls;
+import dev.converge.node.cluster.internal.ClusterRuntime;
+import dev.converge.node.cluster.internal.PartitionStatus;
+import dev.converge.node.cluster.internal.ReplicaCalls;
 import dev.converge.node.http.Problem;
-import dev.converge.pekko.Partition;
-import dev.converge.pekko.Partitions;
-import dev.converge.pekko.membership.ReplicasStatus;
+import dev.converge.replica.Partition;
+import dev.converge.replica.Partitions;
+import dev.converge.replica.membership.state.ReplicasStatus;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package dev.converge.node.http.admin;
 
-import dev.converge.node.cluster.ClusterRuntime;
-import dev.converge.node.cluster.ReplicaCalls;
+import dev.converge.node.cluster.internal.ClusterRuntime;
+import dev.converge.node.cluster.internal.ReplicaCalls;
 import dev.converge.node.http.Problem;
 import dev.converge.node.metrics.RegionStates;
-import dev.converge.pekko.membership.ReplicasStatus;
-import dev.converge.pekko.region.Region;
+import dev.converge.replica.membership.state.ReplicasStatus;
+import dev.converge.replica.remote.Region;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.converge.node.http.admin;
 
-import dev.converge.node.cluster.HttpCalls;
-import dev.converge.node.cluster.PeerHttp;
+import dev.converge.node.cluster.internal.HttpCalls;
+import dev.converge.node.cluster.internal.PeerHttp;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.http.ApiSpec;
@@ -14,8 +14,8 @@ import dev.converge.node.http.auth.AccessGuard;
 import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.message.MediaTypes;
-import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.threads.ScalaStages;
+import dev.converge.replica.threads.Failures;
+import dev.converge.replica.threads.ScalaStages;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;

@@ -1,10 +1,10 @@
 package dev.converge.node.http.admin;
 
-import dev.converge.engine.membership.ReplicaSet;
-import dev.converge.node.cluster.PartitionStatus;
+import dev.converge.engine.internal.membership.ReplicaSet;
+import dev.converge.node.cluster.internal.PartitionStatus;
 import dev.converge.node.http.Problem;
-import dev.converge.pekko.membership.Replicas;
-import dev.converge.pekko.membership.ReplicasStatus;
+import dev.converge.replica.membership.Replicas;
+import dev.converge.replica.membership.state.ReplicasStatus;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;

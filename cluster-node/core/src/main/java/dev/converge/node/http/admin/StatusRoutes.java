@@ -12,7 +12,7 @@ import dev.converge.node.metrics.StuckWork;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.TypesStatus;
-import dev.converge.pekko.peer.PeerStatus;
+import dev.converge.replica.peer.PeerStatus;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;

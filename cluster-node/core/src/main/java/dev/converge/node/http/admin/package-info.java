@@ -1,4 +1,8 @@
-/** Routes for operators: health, status, replicas, backup, faults, the relay and the console. */
+/**
+ * Routes for operators: health, status, replicas, backup, faults, the relay and the console.
+ *
+ * <p>This package is internal.
+ */
 @NullMarked
 package dev.converge.node.http.admin;
 

@@ -1,7 +1,7 @@
 package dev.converge.node.http.admission;
 
 import com.typesafe.config.Config;
-import dev.converge.node.config.HttpAccess;
+import dev.converge.node.config.internal.HttpAccess;
 
 /**
  * The allocation of a node's connections. A connection carries one request at a time, and a client

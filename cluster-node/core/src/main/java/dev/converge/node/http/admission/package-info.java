@@ -1,5 +1,7 @@
 /**
- * The limits on requests, connections and streams. For Converge's own modules; not part of the API.
+ * The limits on requests, connections and streams.
+ *
+ * <p>This package is internal.
  */
 @NullMarked
 package dev.converge.node.http.admission;

@@ -9,7 +9,7 @@ import dev.converge.node.json.Json;
 import dev.converge.node.load.RateLimit;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
-import dev.converge.pekko.logging.Loggers;
+import dev.converge.replica.logging.Loggers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;

@@ -4,7 +4,7 @@ import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Token;
-import dev.converge.pekko.region.Region;
+import dev.converge.replica.remote.Region;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import dev.converge.node.security.access.ProviderUsers;
 import dev.converge.node.security.access.TokensFile;
 import dev.converge.node.security.jwt.JwtCredentials;
 import dev.converge.node.security.jwt.JwtRules;
-import dev.converge.pekko.logging.Loggers;
+import dev.converge.replica.logging.Loggers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

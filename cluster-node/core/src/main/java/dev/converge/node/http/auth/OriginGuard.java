@@ -1,6 +1,6 @@
 package dev.converge.node.http.auth;
 
-import dev.converge.node.config.HttpAccess;
+import dev.converge.node.config.internal.HttpAccess;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
@@ -9,7 +9,7 @@ import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.Json;
 import dev.converge.node.load.RateLimit;
-import dev.converge.pekko.logging.Loggers;
+import dev.converge.replica.logging.Loggers;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

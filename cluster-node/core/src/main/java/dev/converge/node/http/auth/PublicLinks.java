@@ -1,6 +1,6 @@
 package dev.converge.node.http.auth;
 
-import dev.converge.node.config.PublicLinkSettings;
+import dev.converge.node.config.internal.PublicLinkSettings;
 import dev.converge.node.http.Problem;
 import dev.converge.node.load.RateLimit;
 import dev.converge.node.security.access.Principal;

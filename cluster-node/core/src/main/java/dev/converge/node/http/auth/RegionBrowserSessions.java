@@ -3,11 +3,11 @@ package dev.converge.node.http.auth;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.node.http.Problem;
-import dev.converge.pekko.region.Region;
-import dev.converge.pekko.region.Region.Delivery;
-import dev.converge.pekko.remote.Empty;
-import dev.converge.pekko.remote.Service;
-import dev.converge.pekko.remote.Wire;
+import dev.converge.replica.remote.Region;
+import dev.converge.replica.remote.Region.Delivery;
+import dev.converge.replica.remote.Empty;
+import dev.converge.replica.remote.Service;
+import dev.converge.replica.remote.Wire;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;

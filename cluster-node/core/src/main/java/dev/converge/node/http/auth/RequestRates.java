@@ -1,6 +1,6 @@
 package dev.converge.node.http.auth;
 
-import dev.converge.node.config.RateConfig;
+import dev.converge.node.config.internal.RateConfig;
 import dev.converge.node.http.CallerShare;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;

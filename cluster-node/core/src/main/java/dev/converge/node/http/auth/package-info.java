@@ -1,6 +1,7 @@
 /**
- * Authenticates, authorizes and audits HTTP callers. For Converge's own modules; not part of the
- * API.
+ * Authenticates, authorizes and audits HTTP callers.
+ *
+ * <p>This package is internal.
  */
 @NullMarked
 package dev.converge.node.http.auth;

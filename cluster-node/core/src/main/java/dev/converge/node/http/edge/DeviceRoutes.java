@@ -23,7 +23,7 @@ import dev.converge.node.sync.DeviceServices;
 import dev.converge.node.sync.gateway.DeviceDirectory;
 import dev.converge.node.sync.registry.DeviceRegistry;
 import dev.converge.pekko.CommandRefusedException;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.replica.threads.Failures;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

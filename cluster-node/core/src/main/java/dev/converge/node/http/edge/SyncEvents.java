@@ -3,9 +3,9 @@ package dev.converge.node.http.edge;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.EventStream;
 import dev.converge.node.http.Problem;

@@ -2,12 +2,12 @@ package dev.converge.node.http.edge;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.Capabilities;
-import dev.converge.edge.protocol.Compression;
-import dev.converge.edge.protocol.Deltas;
+import dev.converge.edge.protocol.internal.Capabilities;
+import dev.converge.edge.protocol.internal.Compression;
+import dev.converge.edge.protocol.internal.Deltas;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.FrameCodec;
-import dev.converge.edge.protocol.FrameProblem;
+import dev.converge.edge.protocol.internal.FrameCodec;
+import dev.converge.edge.protocol.internal.FrameProblem;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.CallerShare;
 import dev.converge.node.http.Problem;
@@ -24,8 +24,8 @@ import dev.converge.node.load.CallerQuota;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.sync.gateway.Gateway;
 import dev.converge.node.sync.gateway.SyncLink;
-import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.threads.Scheduler;
+import dev.converge.replica.threads.Failures;
+import dev.converge.replica.threads.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

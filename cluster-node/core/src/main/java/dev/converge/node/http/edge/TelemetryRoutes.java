@@ -15,7 +15,7 @@ import dev.converge.node.json.Json;
 import dev.converge.node.telemetry.ReadingCursor;
 import dev.converge.node.telemetry.TelemetryQuery;
 import dev.converge.node.telemetry.TelemetryService;
-import dev.converge.pekko.types.WireException;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.telemetry.TelemetryType;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,8 @@
-/** Routes of devices: sync, enrollment, recordings and telemetry. */
+/**
+ * Routes of devices: sync, enrollment, recordings and telemetry.
+ *
+ * <p>This package is internal.
+ */
 @NullMarked
 package dev.converge.node.http.edge;
 

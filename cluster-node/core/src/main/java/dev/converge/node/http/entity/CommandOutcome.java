@@ -1,11 +1,11 @@
 package dev.converge.node.http.entity;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.node.entity.Document;
+import dev.converge.entity.internal.builtin.Document;
 import dev.converge.node.http.Call;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityAnswer;
-import dev.converge.pekko.entity.command.Observation;
+import dev.converge.replica.entity.command.Observation;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 

@@ -16,7 +16,7 @@ import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.WriteLevel;
-import dev.converge.pekko.entity.command.CallerKeys;
+import dev.converge.replica.entity.command.CallerKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -15,7 +15,7 @@ import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.Erasure;
 import dev.converge.pekko.RunOptions;
-import dev.converge.pekko.types.Keys;
+import dev.converge.entity.internal.types.Keys;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;

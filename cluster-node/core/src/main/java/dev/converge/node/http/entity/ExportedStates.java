@@ -8,7 +8,7 @@ import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
-import dev.converge.pekko.entity.command.Restoration;
+import dev.converge.replica.entity.command.Restoration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

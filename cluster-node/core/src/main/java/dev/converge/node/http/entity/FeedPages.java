@@ -7,7 +7,7 @@ import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.FinalFeed.Result;
 import dev.converge.pekko.FirstStates;
 import dev.converge.pekko.feed.FeedCursor;
-import dev.converge.pekko.feed.WholeBatches;
+import dev.converge.replica.feed.rows.WholeBatches;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -5,7 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.LeaseType;
 import dev.converge.pekko.EntityAnswer;
-import dev.converge.pekko.threads.Daemon;
+import dev.converge.replica.threads.Daemon;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -1,8 +1,8 @@
 package dev.converge.node.http.entity;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.node.entity.KeyedJson;
-import dev.converge.node.entity.SortedTree;
+import dev.converge.entity.internal.builtin.KeyedJson;
+import dev.converge.entity.internal.builtin.SortedTree;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;

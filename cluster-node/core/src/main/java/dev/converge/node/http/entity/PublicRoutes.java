@@ -17,7 +17,7 @@ import dev.converge.node.http.rules.Readers;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.ReservedGroups;
-import dev.converge.pekko.types.Keys;
+import dev.converge.entity.internal.types.Keys;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -16,7 +16,7 @@ import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.ReservedGroups;
 import dev.converge.node.security.access.User;
-import dev.converge.pekko.types.Keys;
+import dev.converge.entity.internal.types.Keys;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;

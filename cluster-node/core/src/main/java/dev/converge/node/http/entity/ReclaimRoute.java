@@ -19,7 +19,7 @@ import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.RunOptions;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.replica.threads.Failures;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

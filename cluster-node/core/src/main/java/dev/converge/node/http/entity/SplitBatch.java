@@ -19,7 +19,7 @@ import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.message.MediaTypes;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.partition.PartitionLayout;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCodeException;
-import dev.converge.node.entity.Document;
+import dev.converge.entity.internal.builtin.Document;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;

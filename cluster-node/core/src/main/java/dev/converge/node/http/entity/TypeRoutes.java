@@ -1,7 +1,7 @@
 package dev.converge.node.http.entity;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.node.entity.GuardedType;
+import dev.converge.node.types.GuardedType;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedTypes;
@@ -14,9 +14,9 @@ import dev.converge.node.json.Json;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.store.StoreType;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.ExampleEntity;
-import dev.converge.pekko.entity.ChangeReceiver;
-import dev.converge.pekko.entity.command.Restoration;
+import dev.converge.entity.internal.ExampleEntity;
+import dev.converge.replica.entity.ChangeReceiver;
+import dev.converge.replica.entity.command.Restoration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -21,7 +21,7 @@ import dev.converge.node.http.server.RouteContext;
 import dev.converge.node.http.server.RouteGroup;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityKey;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.replica.threads.Failures;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

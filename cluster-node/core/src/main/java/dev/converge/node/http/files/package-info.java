@@ -1,4 +1,8 @@
-/** The routes of attachments. Not part of the API. */
+/**
+ * The routes of attachments.
+ *
+ * <p>This package is internal.
+ */
 @NullMarked
 package dev.converge.node.http.files;
 

@@ -7,7 +7,7 @@ import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.PrincipalJson;
-import dev.converge.pekko.remote.Wire;
+import dev.converge.replica.remote.Wire;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.converge.node.http.forwarding;
 import dev.converge.node.http.message.Body;
 import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.HttpResponse;
-import dev.converge.pekko.remote.Wire;
+import dev.converge.replica.remote.Wire;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;

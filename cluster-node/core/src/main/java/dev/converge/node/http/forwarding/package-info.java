@@ -1,6 +1,7 @@
 /**
- * Runs a worker's HTTP requests at the hosts of their partitions. For Converge's own modules; not
- * part of the API.
+ * Runs a worker's HTTP requests at the hosts of their partitions.
+ *
+ * <p>This package is internal.
  */
 @NullMarked
 package dev.converge.node.http.forwarding;

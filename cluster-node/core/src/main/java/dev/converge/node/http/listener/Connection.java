@@ -1,7 +1,7 @@
 package dev.converge.node.http.listener;
 
 import dev.converge.node.http.message.HttpResponse;
-import dev.converge.pekko.logging.Loggers;
+import dev.converge.replica.logging.Loggers;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

@@ -2,8 +2,8 @@ package dev.converge.node.http.listener;
 
 import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.http.message.HttpResponse;
-import dev.converge.pekko.threads.BatchingExecutor;
-import dev.converge.pekko.threads.Materializers;
+import dev.converge.replica.threads.BatchingExecutor;
+import dev.converge.replica.threads.Materializers;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;

@@ -6,7 +6,7 @@ import dev.converge.node.security.access.Principal;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.replica.threads.Failures;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

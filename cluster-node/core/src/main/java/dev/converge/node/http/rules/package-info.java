@@ -1,6 +1,7 @@
 /**
- * Applies the access rules to a user's reads and subscriptions. For Converge's own modules; not
- * part of the API.
+ * Applies the access rules to a user's reads and subscriptions.
+ *
+ * <p>This package is internal.
  */
 @NullMarked
 package dev.converge.node.http.rules;

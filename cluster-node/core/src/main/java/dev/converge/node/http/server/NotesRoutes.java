@@ -2,7 +2,7 @@ package dev.converge.node.http.server;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.Compression;
+import dev.converge.edge.protocol.internal.Compression;
 import dev.converge.node.http.Accept;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Call;

@@ -2,9 +2,9 @@ package dev.converge.node.http.server;
 
 import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.HttpResponse;
-import dev.converge.pekko.Partition;
-import dev.converge.pekko.Partitions;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.Partition;
+import dev.converge.replica.Partitions;
+import dev.converge.replica.partition.PartitionLayout;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.UnaryOperator;

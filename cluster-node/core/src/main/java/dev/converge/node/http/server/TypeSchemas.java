@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.ApiSpec;
-import dev.converge.node.json.Form;
+import dev.converge.entity.internal.json.Form;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
 import dev.converge.node.store.StoreType;

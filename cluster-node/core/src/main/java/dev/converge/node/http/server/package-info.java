@@ -1,6 +1,7 @@
 /**
- * The HTTP server, which assembles the guards, the limits and the groups of routes. For Converge's
- * own modules; not part of the API.
+ * The HTTP server, which assembles the guards, the limits and the groups of routes.
+ *
+ * <p>This package is internal.
  */
 @NullMarked
 package dev.converge.node.http.server;

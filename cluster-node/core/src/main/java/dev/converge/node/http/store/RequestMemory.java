@@ -2,7 +2,7 @@ package dev.converge.node.http.store;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.crdt.platform.Sha256;
+import dev.converge.crdt.internal.Sha256;
 import dev.converge.engine.event.OriginId;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.IdempotencyKey;
@@ -15,7 +15,7 @@ import dev.converge.node.http.message.Body;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
-import dev.converge.node.store.region.RecentRequests;
+import dev.converge.node.store.internal.region.RecentRequests;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Objects;

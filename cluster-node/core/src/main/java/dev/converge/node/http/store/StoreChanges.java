@@ -10,7 +10,7 @@ import dev.converge.node.http.Problem;
 import dev.converge.node.http.StreamEnd;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.Json;
-import dev.converge.node.json.LazyJson;
+import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.DistributedData.Change;

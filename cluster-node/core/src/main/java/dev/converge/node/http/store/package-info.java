@@ -1,4 +1,8 @@
-/** Routes of the store. */
+/**
+ * Routes of the store.
+ *
+ * <p>This package is internal.
+ */
 @NullMarked
 package dev.converge.node.http.store;
 

@@ -19,7 +19,7 @@ import dev.converge.node.http.store.StoreChanges;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
-import dev.converge.node.json.LazyJson;
+import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.store.DistributedData;

@@ -10,7 +10,7 @@ import dev.converge.node.http.Problem;
 import dev.converge.node.http.UnsentData;
 import dev.converge.node.http.message.WebSocket;
 import dev.converge.node.json.Json;
-import dev.converge.node.json.LazyJson;
+import dev.converge.entity.internal.json.LazyJson;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.List;

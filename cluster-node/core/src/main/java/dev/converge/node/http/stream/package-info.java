@@ -1,4 +1,8 @@
-/** Subscriptions to entities and store keys over one connection. */
+/**
+ * Subscriptions to entities and store keys over one connection.
+ *
+ * <p>This package is internal.
+ */
 @NullMarked
 package dev.converge.node.http.stream;
 

@@ -2,9 +2,9 @@ package dev.converge.node.security.access;
 
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
-import dev.converge.node.config.RuleSettings;
+import dev.converge.node.config.internal.RuleSettings;
 import dev.converge.node.entity.HostedType;
-import dev.converge.node.lifecycle.OptionalLibrary;
+import dev.converge.node.lifecycle.internal.OptionalLibrary;
 import dev.converge.node.lifecycle.StartupException;
 import java.util.List;
 import java.util.Map;

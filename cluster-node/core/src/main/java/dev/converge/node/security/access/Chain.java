@@ -2,7 +2,7 @@ package dev.converge.node.security.access;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.node.entity.Document.Status;
+import dev.converge.entity.internal.builtin.Document.Status;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -19,8 +19,6 @@ import java.util.Set;
 
 /**
  * The format in which an authenticated caller travels between the workers of a region.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public final class PrincipalJson {
   /** Escapes other characters, because UTF-8 could not carry an unpaired surrogate. */

@@ -1,6 +1,6 @@
 package dev.converge.node.security.access;
 
-import dev.converge.pekko.sql.IdOrder;
+import dev.converge.replica.sql.IdOrder;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -15,7 +15,7 @@ import dev.converge.node.config.JwtConfig;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.CaCertificates;
-import dev.converge.pekko.logging.Loggers;
+import dev.converge.replica.logging.Loggers;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package dev.converge.node.security.jwt;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueType;
-import dev.converge.crdt.platform.ConfiguredPath;
-import dev.converge.node.config.AccessSettings;
-import dev.converge.node.config.ReferenceSettings;
+import dev.converge.crdt.internal.ConfiguredPath;
+import dev.converge.node.config.internal.AccessSettings;
+import dev.converge.node.config.internal.ReferenceSettings;
 import dev.converge.node.security.access.ReservedGroups;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.template.ScopeTemplates;

@@ -2,7 +2,7 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.changes.KeyPage;
@@ -12,8 +12,8 @@ import dev.converge.node.sync.session.OpenSession;
 import dev.converge.node.sync.session.ScopedFilters;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.types.Keys;
+import dev.converge.replica.threads.Failures;
+import dev.converge.entity.internal.types.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

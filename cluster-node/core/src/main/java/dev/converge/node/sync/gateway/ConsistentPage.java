@@ -2,7 +2,7 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.RecentChanges;
 import dev.converge.node.security.access.User;
@@ -10,7 +10,7 @@ import dev.converge.node.sync.gateway.EncodedStates.Encoded;
 import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.types.Keys;
+import dev.converge.entity.internal.types.Keys;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 

@@ -2,19 +2,19 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.BatchPart;
+import dev.converge.edge.protocol.internal.BatchPart;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
-import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.engine.event.OriginId;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.User;
 import dev.converge.node.sync.partition.Commands;
 import dev.converge.node.sync.partition.Refusals;
 import dev.converge.pekko.RunOptions;
-import dev.converge.pekko.entity.LocalBatch;
-import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.types.Keys;
+import dev.converge.replica.entity.LocalBatch;
+import dev.converge.replica.partition.PartitionLayout;
+import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

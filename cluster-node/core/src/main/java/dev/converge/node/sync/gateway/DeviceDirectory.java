@@ -2,13 +2,13 @@ package dev.converge.node.sync.gateway;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.edge.protocol.Compression;
-import dev.converge.edge.protocol.FrameCodec;
-import dev.converge.edge.protocol.Limits;
+import dev.converge.edge.protocol.internal.Compression;
+import dev.converge.edge.protocol.internal.FrameCodec;
+import dev.converge.edge.protocol.internal.Limits;
 import dev.converge.node.json.Json;
 import dev.converge.node.sync.registry.DeviceRegistry;
 import dev.converge.node.sync.session.SessionStatistics;
-import dev.converge.pekko.PeerQuestions;
+import dev.converge.replica.PeerQuestions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.Digest;
-import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.internal.Digest;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.sync.gateway.EncodedStates.Encoded;
@@ -12,7 +12,7 @@ import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.session.GatewaySession;
 import dev.converge.node.sync.session.OpenSession;
-import dev.converge.pekko.types.Keys;
+import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

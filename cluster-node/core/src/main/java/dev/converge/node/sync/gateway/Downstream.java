@@ -2,7 +2,7 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.Digest;
+import dev.converge.edge.protocol.internal.Digest;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.changes.LogPositions;

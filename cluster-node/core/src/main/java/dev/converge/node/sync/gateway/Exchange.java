@@ -1,11 +1,11 @@
 package dev.converge.node.sync.gateway;
 
 import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.sync.session.OpenSession;
-import dev.converge.pekko.memory.DecodedSize;
+import dev.converge.replica.memory.DecodedSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

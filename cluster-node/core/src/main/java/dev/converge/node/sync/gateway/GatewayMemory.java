@@ -1,7 +1,7 @@
 package dev.converge.node.sync.gateway;
 
-import dev.converge.pekko.memory.MemoryBudget;
-import dev.converge.pekko.memory.MemoryBudget.Share;
+import dev.converge.replica.memory.MemoryBudget;
+import dev.converge.replica.memory.MemoryBudget.Share;
 
 /** The gateway's parts of the node's memory budget, in bytes of heap. */
 public record GatewayMemory(MemoryBudget budget) {

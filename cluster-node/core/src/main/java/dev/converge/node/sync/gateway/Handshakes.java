@@ -2,10 +2,10 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.Limits;
-import dev.converge.node.config.LowestClients;
+import dev.converge.edge.protocol.internal.Limits;
+import dev.converge.node.config.internal.LowestClients;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.sync.partition.DeviceTypes;
@@ -17,7 +17,7 @@ import dev.converge.node.sync.session.OpenSession;
 import dev.converge.node.sync.session.ScopedFilters;
 import dev.converge.node.sync.session.SessionStatistics;
 import dev.converge.pekko.PartitionUnavailableException;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.replica.threads.Failures;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Objects;

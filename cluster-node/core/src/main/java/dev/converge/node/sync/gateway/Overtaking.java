@@ -3,7 +3,7 @@ package dev.converge.node.sync.gateway;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.edge.protocol.Verdict;
-import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.node.security.access.User;
 import dev.converge.node.sync.partition.EntityCommands;
 import dev.converge.node.sync.session.HeldWrites;

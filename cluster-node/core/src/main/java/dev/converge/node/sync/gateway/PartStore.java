@@ -1,7 +1,7 @@
 package dev.converge.node.sync.gateway;
 
 import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.Parts;
+import dev.converge.edge.protocol.internal.Parts;
 import java.io.ByteArrayOutputStream;
 import java.util.Base64;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package dev.converge.node.sync.gateway;
 
-import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.internal.EntityState;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

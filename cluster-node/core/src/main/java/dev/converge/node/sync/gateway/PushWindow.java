@@ -1,6 +1,6 @@
 package dev.converge.node.sync.gateway;
 
-import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.converge.node.sync.gateway;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.converge.edge.protocol.FrameCodec;
-import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.internal.FrameCodec;
+import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.node.load.RateLimit;
 import java.time.Duration;
 import java.util.List;

@@ -1,13 +1,13 @@
 package dev.converge.node.sync.gateway;
 
-import dev.converge.edge.protocol.Capabilities;
-import dev.converge.edge.protocol.EntityState;
-import dev.converge.edge.protocol.FrameCodec;
-import dev.converge.edge.protocol.StatePatch;
+import dev.converge.edge.protocol.internal.Capabilities;
+import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.edge.protocol.internal.FrameCodec;
+import dev.converge.edge.protocol.internal.StatePatch;
 import dev.converge.node.sync.gateway.EncodedStates.Encoded;
 import dev.converge.node.sync.gateway.PatchBases.Version;
 import dev.converge.node.sync.session.OpenSession;
-import dev.converge.pekko.memory.DecodedSize;
+import dev.converge.replica.memory.DecodedSize;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -9,7 +9,7 @@ import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.types.Keys;
+import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -3,10 +3,10 @@ package dev.converge.node.sync.gateway;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.security.access.Principal;
-import dev.converge.pekko.PeerQuestions;
+import dev.converge.replica.PeerQuestions;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

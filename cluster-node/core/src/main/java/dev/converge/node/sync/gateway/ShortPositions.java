@@ -2,7 +2,7 @@ package dev.converge.node.sync.gateway;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.engine.membership.Lineage;
+import dev.converge.engine.internal.membership.Lineage;
 import dev.converge.node.changes.LogPositions;
 import dev.converge.node.changes.NodeLineage;
 import dev.converge.node.changes.TimedPositions;

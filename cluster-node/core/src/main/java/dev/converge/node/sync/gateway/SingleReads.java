@@ -2,7 +2,7 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.load.CallerScheduler;
@@ -14,8 +14,8 @@ import dev.converge.node.sync.session.OpenSession;
 import dev.converge.node.sync.session.ScopedFilters;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.types.Keys;
+import dev.converge.replica.threads.Failures;
+import dev.converge.entity.internal.types.Keys;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -2,10 +2,10 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.FrameCodec;
-import dev.converge.edge.protocol.Limits;
+import dev.converge.edge.protocol.internal.FrameCodec;
+import dev.converge.edge.protocol.internal.Limits;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.sync.session.OpenSession;
 import java.util.ArrayList;

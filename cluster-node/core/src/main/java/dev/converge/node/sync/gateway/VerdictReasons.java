@@ -2,7 +2,7 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.BatchPart;
+import dev.converge.edge.protocol.internal.BatchPart;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.node.access.GroupCheck;
 import dev.converge.node.security.access.User;

@@ -1,11 +1,11 @@
 package dev.converge.node.sync.gateway;
 
 import dev.converge.edge.protocol.Verdict;
-import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.engine.event.OriginId;
 import dev.converge.node.sync.partition.Commands;
-import dev.converge.pekko.threads.Scheduler;
+import dev.converge.replica.threads.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -19,6 +19,8 @@
  * EncodedStates       states and patches, encoded once for all devices
  * DeviceDirectory     which devices are online, and how far behind
  * </pre>
+ *
+ * <p>This package is internal.
  */
 @NullMarked
 package dev.converge.node.sync.gateway;

@@ -1,11 +1,11 @@
 package dev.converge.node.sync.partition;
 
 import dev.converge.edge.protocol.Frame;
-import dev.converge.engine.fold.UserCode;
-import dev.converge.node.entity.GuardedType;
+import dev.converge.engine.internal.fold.UserCode;
+import dev.converge.node.types.GuardedType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.logging.Loggers;
+import dev.converge.replica.logging.Loggers;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

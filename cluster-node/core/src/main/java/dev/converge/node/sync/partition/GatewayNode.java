@@ -7,7 +7,7 @@ import dev.converge.node.recording.Recorder;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.sync.registry.DeviceRecord;
 import dev.converge.pekko.PartitionUnavailableException;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.partition.PartitionLayout;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -2,7 +2,7 @@ package dev.converge.node.sync.partition;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.membership.Lineage;
+import dev.converge.engine.internal.membership.Lineage;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.changes.RecentChanges;
@@ -10,7 +10,7 @@ import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.partition.PartitionId;
+import dev.converge.replica.partition.PartitionId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

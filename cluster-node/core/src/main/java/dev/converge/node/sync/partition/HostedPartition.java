@@ -5,7 +5,7 @@ import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReadLevel;
-import dev.converge.pekko.entity.LocalBatch;
+import dev.converge.replica.entity.LocalBatch;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

@@ -1,12 +1,12 @@
 package dev.converge.node.sync.partition;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.types.WireException;
-import dev.converge.pekko.wire.EventRecordCodec;
-import dev.converge.pekko.wire.LogEntry;
-import dev.converge.pekko.wire.LogRow;
+import dev.converge.replica.journal.JournalException;
+import dev.converge.replica.journal.ReplicaLog;
+import dev.converge.entity.internal.types.WireException;
+import dev.converge.replica.wire.EventRecordCodec;
+import dev.converge.replica.wire.LogEntry;
+import dev.converge.replica.wire.LogRow;
 import java.util.Optional;
 import java.util.function.LongFunction;
 

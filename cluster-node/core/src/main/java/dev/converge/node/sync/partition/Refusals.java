@@ -2,7 +2,7 @@ package dev.converge.node.sync.partition;
 
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
-import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.internal.WriteItem;
 
 /**
  * Decides when a gateway may refuse a write. Another gateway may already have accepted it and lost

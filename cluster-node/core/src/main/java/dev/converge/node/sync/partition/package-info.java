@@ -8,6 +8,8 @@
  * Commands, EntityCommands       a device's write at its entity, and the verdict
  * HistoryCheck                   what a device has seen, compared with a partition's logs
  * </pre>
+ *
+ * <p>This package is internal.
  */
 @NullMarked
 package dev.converge.node.sync.partition;

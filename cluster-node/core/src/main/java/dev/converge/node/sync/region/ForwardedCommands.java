@@ -1,7 +1,7 @@
 package dev.converge.node.sync.region;
 
 import dev.converge.edge.protocol.Verdict;
-import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.User;
 import dev.converge.node.sync.partition.Commands;

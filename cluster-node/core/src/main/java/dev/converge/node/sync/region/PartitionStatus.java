@@ -3,14 +3,14 @@ package dev.converge.node.sync.region;
 import static dev.converge.node.changes.remote.SyncWire.STAMP;
 import static dev.converge.node.changes.remote.SyncWire.TEXT;
 import static dev.converge.node.changes.remote.SyncWire.VARINT;
-import static dev.converge.pekko.remote.Wire.FIXED64;
+import static dev.converge.replica.remote.Wire.FIXED64;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.changes.RecentChanges;
 import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.sync.partition.GatewayPartition;
-import dev.converge.pekko.remote.Wire;
+import dev.converge.replica.remote.Wire;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.converge.node.sync.region;
 
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.remote.TypeWire;
-import dev.converge.pekko.remote.Wire;
+import dev.converge.replica.remote.TypeWire;
+import dev.converge.replica.remote.Wire;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

@@ -1,10 +1,10 @@
 package dev.converge.node.sync.region;
 
-import dev.converge.pekko.PeerQuestions;
-import dev.converge.pekko.region.Region;
-import dev.converge.pekko.region.Region.Delivery;
-import dev.converge.pekko.remote.Service;
-import dev.converge.pekko.remote.Wire;
+import dev.converge.replica.PeerQuestions;
+import dev.converge.replica.remote.Region;
+import dev.converge.replica.remote.Region.Delivery;
+import dev.converge.replica.remote.Service;
+import dev.converge.replica.remote.Wire;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;

@@ -7,6 +7,8 @@
  * ForwardedCommands  sends the writes of devices to their hosts
  * PartitionServices  the host's side of these calls
  * </pre>
+ *
+ * <p>This package is internal.
  */
 @NullMarked
 package dev.converge.node.sync.region;

@@ -1,7 +1,7 @@
 package dev.converge.node.sync.registry;
 
 import dev.converge.engine.fold.EventContext;
-import dev.converge.pekko.BuiltInTypes;
+import dev.converge.entity.internal.BuiltInTypes;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;

@@ -1,4 +1,8 @@
-/** The registry of devices: enrolment, tokens and revocation. Each entry is a replicated entity. */
+/**
+ * The registry of devices: enrolment, tokens and revocation. Each entry is a replicated entity.
+ *
+ * <p>This package is internal.
+ */
 @NullMarked
 package dev.converge.node.sync.registry;
 

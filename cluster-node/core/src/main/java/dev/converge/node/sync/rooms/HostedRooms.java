@@ -1,7 +1,7 @@
 package dev.converge.node.sync.rooms;
 
 import dev.converge.edge.protocol.Frame;
-import dev.converge.pekko.types.Keys;
+import dev.converge.entity.internal.types.Keys;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.converge.node.sync.rooms;
 
-import dev.converge.pekko.PeerQuestions;
+import dev.converge.replica.PeerQuestions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -3,8 +3,8 @@ package dev.converge.node.sync.rooms;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.FrameCodec;
-import dev.converge.edge.protocol.Limits;
+import dev.converge.edge.protocol.internal.FrameCodec;
+import dev.converge.edge.protocol.internal.Limits;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Collection;

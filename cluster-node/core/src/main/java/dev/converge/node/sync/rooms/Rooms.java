@@ -6,7 +6,7 @@ import dev.converge.edge.protocol.Frame.Peer;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.security.access.User;
 import dev.converge.node.sync.session.OpenSession;
-import dev.converge.pekko.types.Keys;
+import dev.converge.entity.internal.types.Keys;
 import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,12 +2,12 @@ package dev.converge.node.sync.session;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.changes.KeySelection;
-import dev.converge.node.config.LowestClients;
+import dev.converge.node.config.internal.LowestClients;
 import dev.converge.pekko.SessionToken;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package dev.converge.node.sync.session;
 
-import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.edge.protocol.WriteName;
 import java.util.Collections;
 import java.util.HashSet;

@@ -1,13 +1,13 @@
 package dev.converge.node.sync.session;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.node.changes.LogPositions;
 import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.sync.registry.DeviceRecord;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.partition.PartitionLayout;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;

@@ -1,6 +1,6 @@
 package dev.converge.node.sync.session;
 
-import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.node.security.access.Scopes;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.config.PublicLinkSettings;
+import dev.converge.node.config.internal.PublicLinkSettings;
 import dev.converge.node.http.CallerShare;
 import dev.converge.node.http.message.HttpRequest;
 import java.time.Duration;

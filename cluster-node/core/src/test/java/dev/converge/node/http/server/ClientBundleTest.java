@@ -3,7 +3,7 @@ package dev.converge.node.http.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.edge.protocol.Compression;
+import dev.converge.edge.protocol.internal.Compression;
 import dev.converge.node.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.converge.node.sync.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.IntNode;
-import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.node.sync.gateway.PatchBases.Version;
 import org.junit.jupiter.api.Test;
 

@@ -9,7 +9,7 @@ import dev.converge.node.sync.registry.DeviceRecord;
 import dev.converge.node.sync.rooms.Rooms;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.node.sync.session.SessionStatistics;
-import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.replica.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

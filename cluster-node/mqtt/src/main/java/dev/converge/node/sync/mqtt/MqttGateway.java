@@ -1,10 +1,10 @@
 package dev.converge.node.sync.mqtt;
 
 import com.typesafe.config.Config;
-import dev.converge.edge.mqtt.Broker;
-import dev.converge.edge.mqtt.BrokerConnection;
-import dev.converge.edge.mqtt.BrokerTls;
-import dev.converge.edge.mqtt.Packet;
+import dev.converge.edge.internal.mqtt.Broker;
+import dev.converge.edge.internal.mqtt.BrokerConnection;
+import dev.converge.edge.internal.mqtt.BrokerTls;
+import dev.converge.edge.internal.mqtt.Packet;
 import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.config.MqttConfig;
 import dev.converge.node.lifecycle.StartupException;
@@ -12,9 +12,9 @@ import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.sync.MqttProvider;
 import dev.converge.node.sync.gateway.Gateway;
-import dev.converge.pekko.logging.Loggers;
-import dev.converge.pekko.threads.Scheduler;
-import dev.converge.pekko.threads.ThreadScheduler;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.threads.Scheduler;
+import dev.converge.replica.threads.ThreadScheduler;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

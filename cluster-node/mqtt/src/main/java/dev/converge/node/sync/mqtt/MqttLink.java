@@ -2,19 +2,19 @@ package dev.converge.node.sync.mqtt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.converge.edge.mqtt.Packet;
-import dev.converge.edge.mqtt.Reassembly;
-import dev.converge.edge.mqtt.Topics;
-import dev.converge.edge.protocol.Compression;
+import dev.converge.edge.internal.mqtt.Packet;
+import dev.converge.edge.internal.mqtt.Reassembly;
+import dev.converge.edge.internal.mqtt.Topics;
+import dev.converge.edge.protocol.internal.Compression;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.FrameCodec;
-import dev.converge.edge.protocol.FrameProblem;
+import dev.converge.edge.protocol.internal.FrameCodec;
+import dev.converge.edge.protocol.internal.FrameProblem;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.sync.gateway.SyncLink;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.replica.threads.Failures;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,6 +1,6 @@
 package dev.converge.node.sync.mqtt;
 
-import dev.converge.edge.mqtt.Packet;
+import dev.converge.edge.internal.mqtt.Packet;
 import dev.converge.edge.protocol.Frame;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,4 +1,8 @@
-/** The gateway as a client of an MQTT 5 broker; see {@code docs/mqtt.md}. */
+/**
+ * The gateway as a client of an MQTT 5 broker; see {@code docs/mqtt.md}.
+ *
+ * <p>This package is internal.
+ */
 @NullMarked
 package dev.converge.node.sync.mqtt;
 

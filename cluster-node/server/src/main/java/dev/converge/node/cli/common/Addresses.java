@@ -1,9 +1,9 @@
 package dev.converge.node.cli.common;
 
-import dev.converge.edge.client.shell.RedactedAddress;
-import dev.converge.edge.mqtt.Broker;
+import dev.converge.edge.client.internal.shell.RedactedAddress;
+import dev.converge.edge.internal.mqtt.Broker;
 import dev.converge.node.cli.local.LocalLayout;
-import dev.converge.node.config.Utf8Files;
+import dev.converge.node.config.internal.Utf8Files;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.converge.client.ConvergeClient;
 import dev.converge.client.NoAnswerException;
 import dev.converge.node.security.CaCertificates;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.replica.threads.Failures;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;

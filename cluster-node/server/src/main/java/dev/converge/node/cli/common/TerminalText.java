@@ -2,7 +2,7 @@ package dev.converge.node.cli.common;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.json.Json;
-import dev.converge.pekko.platform.Printable;
+import dev.converge.entity.internal.platform.Printable;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

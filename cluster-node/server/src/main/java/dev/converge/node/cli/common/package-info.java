@@ -1,4 +1,8 @@
-/** What the commands share: node addresses, requests, failures and terminal output. */
+/**
+ * What the commands share: node addresses, requests, failures and terminal output.
+ *
+ * <p>This package is internal.
+ */
 @NullMarked
 package dev.converge.node.cli.common;
 

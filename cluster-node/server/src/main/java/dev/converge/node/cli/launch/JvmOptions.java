@@ -7,8 +7,7 @@ import java.util.StringJoiner;
 import java.util.regex.Pattern;
 
 /**
- * The options that depend on a JVM's version or on the user's own options. For Converge's own
- * modules; not part of the API.
+ * The options that depend on a JVM's version or on the user's own options.
  *
  * @param version the Java version, such as 25
  * @param chosen the user's options for that JVM, including the {@link #inherited} ones

@@ -9,7 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.pekko.threads.Daemon;
+import dev.converge.replica.threads.Daemon;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,8 +24,6 @@ import java.util.regex.Pattern;
 /**
  * A stand-in for an identity provider, which gives any program on this machine a token for any
  * user. It runs outside the nodes, so no setting of a node can turn it on. Thread-safe.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public final class DevUsers implements AutoCloseable {
   /** The settings that the application's own can override, in HOCON. */

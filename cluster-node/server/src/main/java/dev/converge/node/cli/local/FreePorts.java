@@ -1,6 +1,6 @@
 package dev.converge.node.cli.local;
 
-import dev.converge.node.lifecycle.PortBlocks;
+import dev.converge.node.lifecycle.internal.PortBlocks;
 import java.util.Random;
 
 /** The command line's access to {@link PortBlocks}. Thread-safe. */

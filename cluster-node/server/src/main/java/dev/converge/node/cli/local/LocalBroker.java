@@ -3,7 +3,7 @@ package dev.converge.node.cli.local;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.pekko.threads.Daemon;
+import dev.converge.replica.threads.Daemon;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

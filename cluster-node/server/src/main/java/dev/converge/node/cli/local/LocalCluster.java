@@ -1,7 +1,7 @@
 package dev.converge.node.cli.local;
 
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.pekko.threads.Daemon;
+import dev.converge.replica.threads.Daemon;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.URI;

@@ -2,7 +2,7 @@ package dev.converge.node.cli.local;
 
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
-import dev.converge.node.config.NodeSettings;
+import dev.converge.node.config.internal.NodeSettings;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;

@@ -8,8 +8,6 @@ import java.util.stream.IntStream;
 /**
  * Nodes that each store all data. Node n is {@code node-n}, and on PostgreSQL has the schema {@code
  * converge_node_n}. Immutable.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public record LocalNodes(LocalStorage storage) implements LocalTopology {
   private static final Pattern FOLDER = Pattern.compile("node-[0-9]+");

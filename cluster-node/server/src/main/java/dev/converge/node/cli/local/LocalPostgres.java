@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.ConfigUtil;
 import dev.converge.node.cli.launch.JvmOptions;
-import dev.converge.node.lifecycle.DataFolderLock;
+import dev.converge.node.lifecycle.internal.DataFolderLock;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.security.AtomicFiles;
-import dev.converge.pekko.journal.DatabaseAddress;
+import dev.converge.replica.journal.DatabaseAddress;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -13,8 +13,6 @@ import java.util.stream.IntStream;
  * eu-2} and so on, the schema {@code converge_region_eu} and the shared directory {@code
  * eu-shared}. The workers' cluster ports follow the replication ports of all workers. Immutable.
  *
- * <p>For Converge's own modules; not part of the API.
- *
  * @param workers the number of workers in each region
  * @param storage without a database, the cluster runs its own PostgreSQL server
  */

@@ -1,9 +1,9 @@
 package dev.converge.node.cli.local;
 
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.Servers;
-import dev.converge.pekko.postgres.SessionLimits;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.journal.Servers;
+import dev.converge.replica.postgres.SessionLimits;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

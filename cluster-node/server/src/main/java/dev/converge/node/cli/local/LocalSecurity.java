@@ -11,7 +11,7 @@ import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
 import dev.converge.node.security.access.TokenLines;
-import dev.converge.pekko.connection.Secret;
+import dev.converge.replica.connection.Secret;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package dev.converge.node.cli.local;
 
 import com.typesafe.config.ConfigUtil;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.journal.DatabaseAddress;
+import dev.converge.replica.partition.PartitionLayout;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;

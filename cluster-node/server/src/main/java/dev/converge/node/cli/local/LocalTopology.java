@@ -5,8 +5,6 @@ import dev.converge.node.lifecycle.StartupException;
 /**
  * What the processes of a local cluster are: nodes, or the workers of regions. They are numbered
  * from 1. Immutable.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public sealed interface LocalTopology permits LocalNodes, LocalRegions {
   /** Returns the word for one process in messages. */

@@ -1,8 +1,8 @@
 package dev.converge.node.cli.local;
 
 import dev.converge.client.ConvergeClient;
-import dev.converge.node.cluster.PlainHttp;
-import dev.converge.pekko.threads.Daemon;
+import dev.converge.node.cluster.internal.PlainHttp;
+import dev.converge.replica.threads.Daemon;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -2,7 +2,7 @@ package dev.converge.node.cli.probe;
 
 import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.pekko.threads.Daemon;
+import dev.converge.replica.threads.Daemon;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

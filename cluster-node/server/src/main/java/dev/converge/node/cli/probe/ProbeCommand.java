@@ -2,11 +2,11 @@ package dev.converge.node.cli.probe;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigValueFactory;
-import dev.converge.edge.client.mqtt.MqttTransport;
-import dev.converge.edge.client.shell.HttpTransport;
+import dev.converge.edge.client.internal.mqtt.MqttTransport;
+import dev.converge.edge.client.internal.shell.HttpTransport;
 import dev.converge.edge.client.shell.Transport;
-import dev.converge.edge.client.shell.WebSocketTransport;
-import dev.converge.edge.mqtt.Broker;
+import dev.converge.edge.client.internal.shell.WebSocketTransport;
+import dev.converge.edge.internal.mqtt.Broker;
 import dev.converge.node.cli.common.Addresses;
 import dev.converge.node.cli.common.Columns;
 import dev.converge.node.cli.common.CommandFailedException;

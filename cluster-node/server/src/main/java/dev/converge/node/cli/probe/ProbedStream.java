@@ -3,7 +3,7 @@ package dev.converge.node.cli.probe;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.client.ConvergeClient;
 import dev.converge.client.Subscription;
-import dev.converge.pekko.threads.Scheduler;
+import dev.converge.replica.threads.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

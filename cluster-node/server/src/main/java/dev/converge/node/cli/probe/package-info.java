@@ -1,4 +1,8 @@
-/** The {@code probe} command, which measures a cluster as a client or a device does. */
+/**
+ * The {@code probe} command, which measures a cluster as a client or a device does.
+ *
+ * <p>This package is internal.
+ */
 @NullMarked
 package dev.converge.node.cli.probe;
 

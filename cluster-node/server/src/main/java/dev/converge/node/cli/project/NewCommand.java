@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Creates a project from a template. For Converge's own modules; not part of the API. */
+/** Creates a project from a template. */
 @Command(
     name = "new",
     description = {

@@ -1,4 +1,8 @@
-/** Creates projects from templates, for {@code converge new}. */
+/**
+ * Creates projects from templates, for {@code converge new}.
+ *
+ * <p>This package is internal.
+ */
 @NullMarked
 package dev.converge.node.cli.project;
 

@@ -8,7 +8,7 @@ import dev.converge.node.cli.status.NodeView.Replica;
 import dev.converge.node.cli.status.NodeView.Replicas;
 import dev.converge.node.cli.status.NodeView.Responding;
 import dev.converge.node.cli.status.NodeView.Unreachable;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.replica.threads.Failures;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,8 @@
-/** The {@code status} command and its tables. */
+/**
+ * The {@code status} command and its tables.
+ *
+ * <p>This package is internal.
+ */
 @NullMarked
 package dev.converge.node.cli.status;
 

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import dev.converge.node.cli.transfer.Endpoint.Response;
 import dev.converge.node.cli.transfer.Outcome.Result;
-import dev.converge.node.entity.DocumentExpiry;
+import dev.converge.entity.internal.builtin.DocumentExpiry;
 import dev.converge.node.json.Json;
 import java.io.IOException;
 import java.util.ArrayList;

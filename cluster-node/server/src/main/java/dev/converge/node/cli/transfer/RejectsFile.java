@@ -2,8 +2,8 @@ package dev.converge.node.cli.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.converge.pekko.platform.DurableFiles;
-import dev.converge.pekko.platform.PrivateFiles;
+import dev.converge.entity.internal.platform.DurableFiles;
+import dev.converge.entity.internal.platform.PrivateFiles;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package dev.converge.node.cli.transfer;
 
-import dev.converge.pekko.threads.Backoff;
+import dev.converge.replica.threads.Backoff;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 

@@ -5,6 +5,8 @@
  * keys from them, so that ambiguous input stops it before the first write. {@code Importer} then
  * sends the batches that {@code Batcher} forms. These depend only on the rows, so the number of
  * completed batches is enough to resume.
+ *
+ * <p>This package is internal.
  */
 @NullMarked
 package dev.converge.node.cli.transfer;

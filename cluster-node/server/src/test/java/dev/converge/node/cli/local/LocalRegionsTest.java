@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigUtil;
 import dev.converge.node.config.ConfigLoader;
-import dev.converge.node.config.RegionSettings;
+import dev.converge.node.config.internal.RegionSettings;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.converge.node.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.cluster.PlainHttp;
+import dev.converge.node.cluster.internal.PlainHttp;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.testing.Loopback;

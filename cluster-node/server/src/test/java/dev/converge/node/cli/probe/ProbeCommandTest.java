@@ -3,7 +3,7 @@ package dev.converge.node.cli.probe;
 import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.edge.client.shell.HttpTransport;
+import dev.converge.edge.client.internal.shell.HttpTransport;
 import dev.converge.edge.client.shell.Transport;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.FirstStart;
@@ -12,7 +12,7 @@ import dev.converge.node.cli.Main;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.testing.Loopback;
-import dev.converge.node.testkit.NodeGroup;
+import dev.converge.node.testkit.internal.NodeGroup;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;

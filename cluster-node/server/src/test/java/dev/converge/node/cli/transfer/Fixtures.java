@@ -2,8 +2,8 @@ package dev.converge.node.cli.transfer;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.node.entity.DocumentPolicy;
-import dev.converge.node.entity.DocumentType;
+import dev.converge.entity.internal.builtin.DocumentPolicy;
+import dev.converge.entity.internal.builtin.DocumentType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.SealedFields;
 import dev.converge.node.http.server.TypeSchemas;

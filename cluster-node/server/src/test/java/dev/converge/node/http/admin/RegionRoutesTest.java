@@ -11,7 +11,7 @@ import dev.converge.node.metrics.RegionView;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
-import dev.converge.pekko.region.Region.WorkerState;
+import dev.converge.replica.remote.Region.WorkerState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -3,14 +3,14 @@ package dev.converge.node.http.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.engine.internal.membership.ReplicaSet;
 import dev.converge.node.http.Requests;
 import dev.converge.node.http.Requests.Answer;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.entity.FakeEntities;
-import dev.converge.pekko.connection.Secret;
-import dev.converge.pekko.membership.MembershipException;
-import dev.converge.pekko.membership.ReplicasStatus;
+import dev.converge.replica.connection.Secret;
+import dev.converge.replica.membership.state.MembershipException;
+import dev.converge.replica.membership.state.ReplicasStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

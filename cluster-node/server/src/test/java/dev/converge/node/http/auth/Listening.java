@@ -2,7 +2,7 @@ package dev.converge.node.http.auth;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.AccessConfig.AuditLevel;
-import dev.converge.node.config.HttpAccess;
+import dev.converge.node.config.internal.HttpAccess;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.http.RequestSpans;
 import dev.converge.node.http.Router;
@@ -12,7 +12,7 @@ import dev.converge.node.http.admission.Connections;
 import dev.converge.node.http.server.HttpServer;
 import dev.converge.node.metrics.HttpMetrics;
 import dev.converge.node.testing.Loopback;
-import dev.converge.pekko.threads.Backlog;
+import dev.converge.replica.threads.Backlog;
 import io.opentelemetry.api.OpenTelemetry;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;

@@ -1,7 +1,7 @@
 package dev.converge.node.http.entity;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.node.index.Candidates;
+import dev.converge.node.index.internal.Candidates;
 import dev.converge.node.index.IndexCount;
 import dev.converge.node.index.IndexGroups;
 import dev.converge.node.index.IndexPage;

@@ -2,7 +2,7 @@ package dev.converge.node.http.entity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.node.entity.CounterType;
+import dev.converge.entity.internal.builtin.CounterType;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Requests;
 import dev.converge.node.http.Requests.Answer;

@@ -2,7 +2,7 @@ package dev.converge.node.http.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.node.config.HttpAccess;
+import dev.converge.node.config.internal.HttpAccess;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.Responses;

@@ -2,7 +2,7 @@ package dev.converge.node.sync.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import java.util.List;

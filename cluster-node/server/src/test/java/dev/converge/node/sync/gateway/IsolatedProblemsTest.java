@@ -4,12 +4,12 @@ import static dev.converge.node.sync.gateway.Caller.item;
 import static dev.converge.node.sync.gateway.Caller.user;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.edge.protocol.EntityState;
-import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.Verdict.Is;
-import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Role;
 import dev.converge.pekko.EntityUnavailableException;

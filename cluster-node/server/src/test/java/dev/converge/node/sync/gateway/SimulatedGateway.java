@@ -1,13 +1,13 @@
 package dev.converge.node.sync.gateway;
 
 import dev.converge.crdt.clock.CausalContext;
-import dev.converge.edge.protocol.Limits;
+import dev.converge.edge.protocol.internal.Limits;
 import dev.converge.engine.event.OriginId;
 import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.sync.gateway.TagsType.Tag;
-import dev.converge.pekko.PeerQuestions;
-import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.replica.PeerQuestions;
+import dev.converge.replica.memory.MemoryBudget;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.registry.DeviceRecord;
 import dev.converge.pekko.PartitionUnavailableException;
-import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.replica.partition.PartitionLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.converge.node.sync.gateway;
 
-import dev.converge.pekko.PeerQuestions;
-import dev.converge.pekko.replication.PeerException;
+import dev.converge.replica.PeerQuestions;
+import dev.converge.replica.replication.PeerException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,7 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.crdt.internal.InternalApi;
+
 /**
  * The network quality reported by the platform. It caps the batch size, which the client otherwise
  * adapts to measured response times.
@@ -12,7 +14,8 @@ public enum NetworkQuality {
   /** 2G or slower: at most 10 writes per message. */
   POOR(10);
 
-  final int items;
+  @InternalApi
+public final int items;
 
   NetworkQuality(int items) {
     this.items = items;

@@ -1,5 +1,7 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.crdt.internal.InternalApi;
+
 /** The current phase of a device's sync. */
 public enum Phase {
   /** No sync is in progress. The next one starts automatically. */
@@ -26,7 +28,8 @@ public enum Phase {
   STOPPED;
 
   /** Returns whether syncing is suspended, so that no wake-up is scheduled. */
-  boolean isAtRest() {
+  @InternalApi
+public boolean isAtRest() {
     return this == PAUSED || this == STOPPED;
   }
 

@@ -1,6 +1,8 @@
 package dev.converge.edge.client.core;
 
-import dev.converge.edge.client.core.value.Moment;
+import dev.converge.crdt.internal.InternalApi;
+
+import dev.converge.edge.client.internal.value.Moment;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.pekko.SessionToken;
@@ -58,7 +60,8 @@ public record Queued(
   private static final int SCRUBBED = 2;
 
   /** Returns a write that was just made. */
-  static Queued made(
+  @InternalApi
+public static Queued made(
       long seq,
       WriteName name,
       EntityName entity,
@@ -91,7 +94,8 @@ public record Queued(
   }
 
   /** Returns this write as it is after a restart, when it is unknown what was sent. */
-  Queued old() {
+  @InternalApi
+public Queued old() {
     return status == Status.PENDING
         ? copy(name, Status.SENDING, isIn, place, tried, lastTry, tries, 0, rule, why)
         : notBefore == 0 ? this : later(0, tries, why);
@@ -101,7 +105,8 @@ public record Queued(
    * Returns a copy with the time until which a gateway may have accepted it, which is unknown after
    * a restart.
    */
-  Queued tried(long until) {
+  @InternalApi
+public Queued tried(long until) {
     return copy(name, status, isIn, place, until, lastTry, tries, notBefore, rule, why);
   }
 
@@ -119,12 +124,14 @@ public record Queued(
    * Returns whether a gateway may have committed the write at a position that the device does not
    * know.
    */
-  boolean isUnsure() {
+  @InternalApi
+public boolean isUnsure() {
     return status == Status.SENDING;
   }
 
   /** Returns whether the write has, or may have, an event that {@code token} does not cover. */
-  boolean isBeyond(SessionToken token) {
+  @InternalApi
+public boolean isBeyond(SessionToken token) {
     return switch (status) {
       case PENDING, SENDING -> true;
       case APPLIED, SAFE -> place != null && !token.covers(place);
@@ -132,24 +139,28 @@ public record Queued(
     };
   }
 
-  Queued sent(long until, long wall) {
+  @InternalApi
+public Queued sent(long until, long wall) {
     Status next = status == Status.PENDING ? Status.SENDING : status;
     return copy(name, next, isIn, place, Math.max(tried, until), wall, tries, 0, rule, why);
   }
 
   /** Records that the last gateway did not accept the write, and will not from that message. */
-  Queued notTaken(long triedBefore) {
+  @InternalApi
+public Queued notTaken(long triedBefore) {
     Status next = triedBefore == 0 && status == Status.SENDING ? Status.PENDING : status;
     return copy(name, next, isIn, place, triedBefore, lastTry, tries, notBefore, rule, why);
   }
 
-  Queued applied(
+  @InternalApi
+public Queued applied(
       SessionToken at, boolean isContained, @Nullable String byRule, @Nullable String because) {
     Status next = status == Status.SAFE ? Status.SAFE : Status.APPLIED;
     return copy(name, next, isIn || isContained, at, tried, lastTry, 0, 0, byRule, because);
   }
 
-  Queued withConflict(@Nullable String id) {
+  @InternalApi
+public Queued withConflict(@Nullable String id) {
     return new Queued(
         seq,
         name,
@@ -174,18 +185,21 @@ public record Queued(
   }
 
   /** Marks the write as having had no effect, so there is nothing to show. */
-  Queued ledToNothing(@Nullable String byRule, @Nullable String because) {
+  @InternalApi
+public Queued ledToNothing(@Nullable String byRule, @Nullable String because) {
     return copy(name, Status.SAFE, true, null, tried, lastTry, 0, 0, byRule, because);
   }
 
   /** Records that the cluster has lost the write's event, so that it needs a verdict again. */
-  Queued lost() {
+  @InternalApi
+public Queued lost() {
     return copy(name, Status.SENDING, false, null, tried, lastTry, 0, 0, null, null)
         .withConflict(null);
   }
 
   /** Returns this write with an empty object in place of its command. */
-  Queued scrubbed() {
+  @InternalApi
+public Queued scrubbed() {
     return new Queued(
         seq,
         name,
@@ -209,59 +223,70 @@ public record Queued(
         handling);
   }
 
-  boolean isScrubbed() {
+  @InternalApi
+public boolean isScrubbed() {
     return size == SCRUBBED;
   }
 
-  Queued safe() {
+  @InternalApi
+public Queued safe() {
     return status == Status.APPLIED
         ? copy(name, Status.SAFE, isIn, place, tried, lastTry, tries, notBefore, rule, why)
         : this;
   }
 
   /** Marks a write to be sent again although a node has it. */
-  Queued notSafe() {
+  @InternalApi
+public Queued notSafe() {
     return status == Status.SAFE && place != null
         ? copy(name, Status.APPLIED, isIn, place, tried, lastTry, tries, notBefore, rule, why)
         : this;
   }
 
-  Queued left(Status next, @Nullable String byRule, @Nullable String because) {
+  @InternalApi
+public Queued left(Status next, @Nullable String byRule, @Nullable String because) {
     return copy(name, next, false, null, tried, lastTry, tries, 0, byRule, because);
   }
 
-  Queued withRefusalCode(@Nullable String code) {
+  @InternalApi
+public Queued withRefusalCode(@Nullable String code) {
     return new Queued(
         seq, name, entity, seen, schema, size, at, steady, status, isIn, place, tried, lastTry,
         tries, notBefore, rule, why, conflict, code, handling);
   }
 
-  Queued later(long next, int failures, @Nullable String because) {
+  @InternalApi
+public Queued later(long next, int failures, @Nullable String because) {
     return copy(
         name, status, isIn, place, tried, lastTry, failures, next, isHeld() ? null : rule, because);
   }
 
-  Queued held() {
+  @InternalApi
+public Queued held() {
     return copy(name, status, isIn, place, tried, lastTry, tries, notBefore, Verdict.HELD, why);
   }
 
   /** Returns whether the last verdict was to wait for other nodes. */
-  boolean isHeld() {
+  @InternalApi
+public boolean isHeld() {
     return Verdict.HELD.equals(rule);
   }
 
   /** Requeues the write under its old name, at the application's request. */
-  Queued again() {
+  @InternalApi
+public Queued again() {
     return copy(name, Status.PENDING, false, null, 0, lastTry, 0, 0, null, null);
   }
 
   /** Requeues the write under a name that was never sent. */
-  Queued renamed(WriteName other) {
+  @InternalApi
+public Queued renamed(WriteName other) {
     return copy(other, Status.PENDING, false, null, 0, lastTry, tries, 0, null, null);
   }
 
   /** Returns this write as made from another confirmed state. */
-  Queued madeFrom(SessionToken state) {
+  @InternalApi
+public Queued madeFrom(SessionToken state) {
     return new Queued(
         seq,
         name,
@@ -285,7 +310,8 @@ public record Queued(
         handling);
   }
 
-  Queued in(boolean isContained) {
+  @InternalApi
+public Queued in(boolean isContained) {
     return isContained == isIn
         ? this
         : copy(name, status, isContained, place, tried, lastTry, tries, notBefore, rule, why);

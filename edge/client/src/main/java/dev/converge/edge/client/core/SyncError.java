@@ -1,5 +1,7 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.crdt.internal.InternalApi;
+
 import dev.converge.edge.protocol.Frame;
 
 /**
@@ -62,7 +64,8 @@ public record SyncError(String code, String message) {
   /** The rule of a write that an operator removed by restoring the cluster to an earlier time. */
   public static final String ROLLED_BACK = "rolled-back";
 
-  static SyncError of(Frame.Problem problem) {
+  @InternalApi
+public static SyncError of(Frame.Problem problem) {
     return new SyncError(problem.code(), problem.detail());
   }
 

@@ -1,7 +1,7 @@
 /**
- * The sync state machine, which manages a device's writes, states and connection. It is
- * deterministic and uses no clock, thread, socket or random source of its own. See {@link
- * dev.converge.edge.client.core.DeviceSync#step}.
+ * The values that a device's client reports and takes: the status of writes, news and settings.
+ *
+ * <p>This package is part of the API.
  */
 @NullMarked
 package dev.converge.edge.client.core;

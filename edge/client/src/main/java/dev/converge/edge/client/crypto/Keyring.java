@@ -1,6 +1,8 @@
 package dev.converge.edge.client.crypto;
 
-import dev.converge.node.entity.SealedValue;
+import dev.converge.crdt.internal.InternalApi;
+
+import dev.converge.entity.internal.builtin.SealedValue;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -47,11 +49,13 @@ public final class Keyring {
     return new Keyring(current, more);
   }
 
-  @Nullable String current() {
+  @InternalApi
+public @Nullable String current() {
     return current;
   }
 
-  @Nullable SecretKey get(String id) {
+  @InternalApi
+public @Nullable SecretKey get(String id) {
     return keys.get(id);
   }
 }

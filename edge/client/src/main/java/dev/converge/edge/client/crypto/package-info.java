@@ -1,4 +1,8 @@
-/** Client-side encryption: keys, and end-to-end encrypted document fields. */
+/**
+ * Client-side encryption: keys, and end-to-end encrypted document fields.
+ *
+ * <p>This package is part of the API.
+ */
 @NullMarked
 package dev.converge.edge.client.crypto;
 

@@ -1,4 +1,8 @@
-/** The order of JSON values, and the index keys of queries on a device. */
+/**
+ * Ranks, which order the items of a list that devices edit.
+ *
+ * <p>This package is part of the API.
+ */
 @NullMarked
 package dev.converge.edge.client.query;
 

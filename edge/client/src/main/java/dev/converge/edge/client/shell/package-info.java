@@ -1,4 +1,8 @@
-/** Connections to gateways, and what happens to their messages outside the state machine. */
+/**
+ * The choice of a device's transport.
+ *
+ * <p>This package is part of the API.
+ */
 @NullMarked
 package dev.converge.edge.client.shell;
 

@@ -1,4 +1,8 @@
-/** The storage of a device's writes and states. */
+/**
+ * The failures of a device's storage.
+ *
+ * <p>This package is part of the API.
+ */
 @NullMarked
 package dev.converge.edge.client.store;
 

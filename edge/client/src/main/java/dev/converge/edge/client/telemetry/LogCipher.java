@@ -3,10 +3,10 @@ package dev.converge.edge.client.telemetry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.store.StorageCipher;
+import dev.converge.edge.client.internal.store.StorageCipher;
 import dev.converge.node.json.Json;
-import dev.converge.pekko.platform.DurableFiles;
-import dev.converge.telemetry.Segment;
+import dev.converge.entity.internal.platform.DurableFiles;
+import dev.converge.entity.internal.telemetry.Segment;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,10 +1,10 @@
 package dev.converge.edge.client.telemetry;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.pekko.platform.DurableFiles;
-import dev.converge.pekko.platform.PrivateFiles;
+import dev.converge.entity.internal.platform.DurableFiles;
+import dev.converge.entity.internal.platform.PrivateFiles;
 import dev.converge.telemetry.Reading;
-import dev.converge.telemetry.Segment;
+import dev.converge.entity.internal.telemetry.Segment;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;

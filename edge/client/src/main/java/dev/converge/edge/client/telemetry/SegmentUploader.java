@@ -7,7 +7,7 @@ import dev.converge.edge.client.QueuedWrite;
 import dev.converge.edge.client.View;
 import dev.converge.edge.client.core.Status;
 import dev.converge.telemetry.Reading;
-import dev.converge.telemetry.Segment;
+import dev.converge.entity.internal.telemetry.Segment;
 import dev.converge.telemetry.TelemetrySummary;
 import dev.converge.telemetry.TelemetryType;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package dev.converge.edge.client.telemetry;
 
-import static dev.converge.edge.client.shell.ConfigReader.amount;
+import static dev.converge.edge.client.internal.shell.ConfigReader.amount;
 
-import dev.converge.edge.client.shell.ConfigReader;
+import dev.converge.edge.client.internal.shell.ConfigReader;
 import dev.converge.node.json.Fields;
 import dev.converge.telemetry.ReadingSchemas;
-import dev.converge.telemetry.Segment;
+import dev.converge.entity.internal.telemetry.Segment;
 import java.io.File;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

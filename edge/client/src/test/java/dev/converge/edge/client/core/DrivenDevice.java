@@ -1,17 +1,22 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.edge.client.internal.core.DeviceState;
+import dev.converge.edge.client.internal.core.DeviceSync;
+import dev.converge.edge.client.internal.core.Effect;
+import dev.converge.edge.client.internal.core.Input;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import dev.converge.edge.client.core.value.DeviceIdentity;
-import dev.converge.edge.client.core.value.Moment;
-import dev.converge.edge.client.store.MemoryStore;
-import dev.converge.edge.protocol.Capabilities;
-import dev.converge.edge.protocol.EntityState;
-import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.client.internal.value.DeviceIdentity;
+import dev.converge.edge.client.internal.value.Moment;
+import dev.converge.edge.client.internal.store.MemoryStore;
+import dev.converge.edge.protocol.internal.Capabilities;
+import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.Limits;
+import dev.converge.edge.protocol.internal.Limits;
 import dev.converge.edge.protocol.Verdict;
-import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.json.Json;
 import java.util.ArrayList;
@@ -24,19 +29,19 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A device's machine that a test drives step by step, in the place of clock and gateway. */
-abstract class DrivenDevice {
-  static final String PLACE = "AQEGbm9kZS0xAAE";
-  static final JsonNode COMMAND = Json.object().put("command", "delete");
-  final MemoryStore store = new MemoryStore("phone");
-  final List<Frame> sent = new ArrayList<>();
+public abstract class DrivenDevice {
+  public static final String PLACE = "AQEGbm9kZS0xAAE";
+  public static final JsonNode COMMAND = Json.object().put("command", "delete");
+  public final MemoryStore store = new MemoryStore("phone");
+  public final List<Frame> sent = new ArrayList<>();
   final List<Phase> phases = new ArrayList<>();
   final List<News.Synced> results = new ArrayList<>();
-  long time = 1_000;
+  public long time = 1_000;
   long clockError;
   int probes;
-  DeviceState state = start("r1");
+  public DeviceState state = start("r1");
 
-  DeviceState start(String run) {
+  public DeviceState start(String run) {
     return DeviceState.of(
         Settings.DEFAULT,
         new DeviceIdentity("phone", run, "test", Map.of(), new TreeSet<>(), Set.of()),
@@ -45,7 +50,7 @@ abstract class DrivenDevice {
         new Moment(time + clockError, time, 0.5));
   }
 
-  void take(Input input) {
+  public void take(Input input) {
     DeviceSync.Next next = DeviceSync.step(state, new Moment(time + clockError, time, 0.5), input);
     state = next.state();
     for (Effect effect : next.effects()) {
@@ -72,25 +77,25 @@ abstract class DrivenDevice {
     }
   }
 
-  static EntityName note(String id) {
+  public static EntityName note(String id) {
     return new EntityName("note", id);
   }
 
-  void write(String id, Priority priority, long needs) {
+  public void write(String id, Priority priority, long needs) {
     take(new Input.Command(note(id), 1, 128, new Handling(priority, false, needs)));
   }
 
-  void writeMany(int count) {
+  public void writeMany(int count) {
     for (int i = 0; i < count; i++) {
       write("n" + i, Priority.NORMAL, 0);
     }
   }
 
-  void hear(Frame... frames) {
+  public void hear(Frame... frames) {
     take(new Input.Received(state.link(), List.of(frames)));
   }
 
-  void hello() {
+  public void hello() {
     take(new Input.Wake(true));
     take(new Input.Opened(state.link()));
   }
@@ -110,7 +115,7 @@ abstract class DrivenDevice {
   }
 
   /** Answers a hello as a gateway with these further capabilities, denials and user. */
-  void welcome(Set<String> can, List<Filter> denied, @Nullable String user) {
+  public void welcome(Set<String> can, List<Filter> denied, @Nullable String user) {
     List<Filter> granted = new ArrayList<>(last(Frame.Hello.class).want());
     granted.removeAll(denied);
     Set<String> all = new HashSet<>(Capabilities.GATEWAY);
@@ -130,25 +135,25 @@ abstract class DrivenDevice {
             user));
   }
 
-  void wakeWhenDue() {
+  public void wakeWhenDue() {
     time = Math.max(time, state.wakeAt());
     take(new Input.Wake(false));
   }
 
-  void connect() {
+  public void connect() {
     hello();
     welcome();
   }
 
-  <F> F last(Class<F> kind) {
+  public <F> F last(Class<F> kind) {
     return kind.cast(sent.get(sent.size() - 1));
   }
 
-  List<Long> batch() {
+  public List<Long> batch() {
     return last(Frame.Write.class).items().stream().map(item -> item.name().number()).toList();
   }
 
-  void answer(Function<WriteName, Verdict> verdict) {
+  public void answer(Function<WriteName, Verdict> verdict) {
     Frame.Write write = last(Frame.Write.class);
     hear(
         new Frame.Verdicts(
@@ -157,12 +162,12 @@ abstract class DrivenDevice {
             List.of()));
   }
 
-  void applyAfter(long millis) {
+  public void applyAfter(long millis) {
     time += millis;
     answer(name -> Verdict.applied(name, PLACE));
   }
 
-  void states(EntityState... items) {
+  public void states(EntityState... items) {
     hear(new Frame.Changes(last(Frame.Got.class).ask(), List.of(items), PLACE, 0, false));
   }
 }

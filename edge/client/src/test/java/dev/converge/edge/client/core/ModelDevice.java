@@ -1,13 +1,22 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.edge.client.internal.core.Contents;
+import dev.converge.edge.client.internal.core.DeviceState;
+import dev.converge.edge.client.internal.core.DeviceSync;
+import dev.converge.edge.client.internal.core.Effect;
+import dev.converge.edge.client.internal.core.Input;
+import dev.converge.edge.client.internal.core.PendingQueue;
+import dev.converge.edge.client.internal.core.Session;
+import dev.converge.edge.client.internal.core.SyncStep;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.converge.crdt.persistent.PersistentMap;
-import dev.converge.edge.client.core.value.DeviceIdentity;
-import dev.converge.edge.client.core.value.Moment;
-import dev.converge.edge.client.core.value.TrackedEntity;
-import dev.converge.edge.client.store.MemoryStore;
-import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.client.internal.value.DeviceIdentity;
+import dev.converge.edge.client.internal.value.Moment;
+import dev.converge.edge.client.internal.value.TrackedEntity;
+import dev.converge.edge.client.internal.store.MemoryStore;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

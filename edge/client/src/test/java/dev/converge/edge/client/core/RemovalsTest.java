@@ -1,9 +1,12 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.edge.client.internal.core.EntityRange;
+import dev.converge.edge.client.internal.core.Input;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.edge.protocol.EntityState;
-import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.WriteName;
 import java.util.List;

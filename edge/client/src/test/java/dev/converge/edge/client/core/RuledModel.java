@@ -2,13 +2,13 @@ package dev.converge.edge.client.core;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.edge.protocol.Capabilities;
-import dev.converge.edge.protocol.EntityState;
-import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.internal.Capabilities;
+import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.Limits;
+import dev.converge.edge.protocol.internal.Limits;
 import dev.converge.edge.protocol.Verdict;
-import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.pekko.SessionToken;
 import java.util.ArrayList;

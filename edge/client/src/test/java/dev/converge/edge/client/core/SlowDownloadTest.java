@@ -1,8 +1,11 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.edge.client.internal.core.EntityRange;
+import dev.converge.edge.client.internal.core.Input;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
 import java.util.ArrayList;
 import java.util.List;

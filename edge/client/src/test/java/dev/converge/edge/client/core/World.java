@@ -1,8 +1,11 @@
 package dev.converge.edge.client.core;
 
-import dev.converge.edge.client.core.value.TrackedEntity;
-import dev.converge.edge.client.store.MemoryStore;
-import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.client.internal.core.DeviceState;
+import dev.converge.edge.client.internal.core.Input;
+
+import dev.converge.edge.client.internal.value.TrackedEntity;
+import dev.converge.edge.client.internal.store.MemoryStore;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.engine.event.ReplicatedEvent;
 import java.util.ArrayDeque;

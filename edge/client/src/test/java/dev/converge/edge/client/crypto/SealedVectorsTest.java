@@ -1,13 +1,15 @@
 package dev.converge.edge.client.crypto;
 
+import dev.converge.edge.client.internal.crypto.SealedDocument;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.EntityName;
-import dev.converge.edge.client.view.EngineView;
-import dev.converge.node.entity.DocumentPolicy;
-import dev.converge.node.entity.DocumentType;
+import dev.converge.edge.client.internal.view.EngineView;
+import dev.converge.entity.internal.builtin.DocumentPolicy;
+import dev.converge.entity.internal.builtin.DocumentType;
 import dev.converge.node.entity.SealedFields;
 import dev.converge.node.json.Json;
 import java.io.IOException;

@@ -1,8 +1,10 @@
 package dev.converge.edge.client.store;
 
+import dev.converge.edge.client.internal.store.JdbcDatabase;
+
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import dev.converge.pekko.platform.SqliteLoader;
+import dev.converge.entity.internal.platform.SqliteLoader;
 import java.net.URL;
 import java.net.URLClassLoader;
 import org.junit.jupiter.api.Test;

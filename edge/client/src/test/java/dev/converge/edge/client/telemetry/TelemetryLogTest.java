@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.crypto.AesGcm;
-import dev.converge.edge.client.store.DeviceFolder;
+import dev.converge.edge.client.internal.store.DeviceFolder;
 import dev.converge.edge.client.store.StorageFullException;
 import dev.converge.node.json.Json;
 import dev.converge.telemetry.Reading;

@@ -1,0 +1,8 @@
+/**
+ * Access rules in CEL and document schemas; see {@code docs/access-rules.md} and {@code
+ * docs/schemas.md}. Only {@link dev.converge.node.rules.RulesTestKit} is API.
+ */
+@NullMarked
+package dev.converge.node.rules.internal;
+
+import org.jspecify.annotations.NullMarked;

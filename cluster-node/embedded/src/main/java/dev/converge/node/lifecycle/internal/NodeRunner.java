@@ -1,0 +1,24 @@
+package dev.converge.node.lifecycle.internal;
+
+import dev.converge.node.lifecycle.RunningNode;
+import dev.converge.node.lifecycle.StartupException;
+
+import com.typesafe.config.Config;
+import dev.converge.node.config.NodeConfig;
+
+/** Starts nodes. */
+@FunctionalInterface
+public interface NodeRunner {
+  /**
+   * Starts a node in this JVM and returns as soon as it serves HTTP. The node may join its cluster
+   * later. An implementation acquires the {@link DataFolderLock} of {@link NodeConfig#dataDir}
+   * before it accesses that directory, and releases it when the node stops or fails to start.
+   *
+   * @param config the node's configuration
+   * @param raw the entire resolved configuration file; its {@code pekko.*} and other third-party
+   *     keys override the node's defaults for them
+   * @throws StartupException if the node cannot start for a reason that the user can fix; no part
+   *     of the node is left running
+   */
+  RunningNode start(NodeConfig config, Config raw) throws StartupException;
+}

@@ -1,5 +1,0 @@
-/** Bookkeeping for the store's database: the log window, the purge mark and waiting writes. */
-@NullMarked
-package dev.converge.node.store.disk;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The store of a region: sends each operation to the host of its key's partition. */
-@NullMarked
-package dev.converge.node.store.region;
-
-import org.jspecify.annotations.NullMarked;

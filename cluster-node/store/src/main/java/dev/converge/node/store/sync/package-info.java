@@ -1,5 +1,0 @@
-/** The messages between stores, their serializer, the queue for each peer, and quorums. */
-@NullMarked
-package dev.converge.node.store.sync;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Values that the sync state machine and the device's store share. */
-@NullMarked
-package dev.converge.edge.client.core.value;
-
-import org.jspecify.annotations.NullMarked;

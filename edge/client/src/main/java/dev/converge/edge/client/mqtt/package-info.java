@@ -1,5 +1,0 @@
-/** The device's transport for the sync protocol over an MQTT 5 broker. */
-@NullMarked
-package dev.converge.edge.client.mqtt;
-
-import org.jspecify.annotations.NullMarked;

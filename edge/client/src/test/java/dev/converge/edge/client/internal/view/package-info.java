@@ -1,0 +1,4 @@
+@NullMarked
+package dev.converge.edge.client.internal.view;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.converge.edge.client.view;
-
-import org.jspecify.annotations.NullMarked;

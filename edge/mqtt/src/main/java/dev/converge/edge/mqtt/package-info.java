@@ -1,5 +1,0 @@
-/** The connection to an MQTT 5 broker, which devices and nodes share. */
-@NullMarked
-package dev.converge.edge.mqtt;
-
-import org.jspecify.annotations.NullMarked;

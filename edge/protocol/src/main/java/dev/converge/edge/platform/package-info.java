@@ -1,5 +1,0 @@
-/** Certificate handling that devices and nodes share. Runs on Android. */
-@NullMarked
-package dev.converge.edge.platform;
-
-import org.jspecify.annotations.NullMarked;

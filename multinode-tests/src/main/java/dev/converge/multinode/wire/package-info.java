@@ -1,5 +1,0 @@
-/** Messages between the test's JVM and a node's JVM, sent over the node's standard streams. */
-@NullMarked
-package dev.converge.multinode.wire;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Causal delivery: an event is admitted only after all its dependencies, and waits in a bounded
- * buffer until then.
- */
-@NullMarked
-package dev.converge.engine.causal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The CBOR encoding of users' events and states, and the file of a type's fixture. */
-@NullMarked
-package dev.converge.pekko.codec;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** What the codecs and the runtime know about entity types, and the encoded form of an event. */
-@NullMarked
-package dev.converge.pekko.types;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-package dev.converge.pekko.value;
-
-/**
- * An entity or a state codec that belongs to Converge. Nothing modifies its states, so they need no
- * copies and no checks.
- */
-public interface BuiltInCode {}

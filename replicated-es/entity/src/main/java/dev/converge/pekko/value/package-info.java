@@ -1,5 +1,0 @@
-/** Copies and compares the states and events of applications, whatever their classes. Internal. */
-@NullMarked
-package dev.converge.pekko.value;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** All-or-nothing writes to several entities. */
-@NullMarked
-package dev.converge.pekko.batch;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Final hooks and reactions. Each replica's log is the outbox of its events; the progress in it is
- * stored and exchanged with peers, so that a successor can resume.
- */
-@NullMarked
-package dev.converge.pekko.entity.hooks;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Parts of states and events, with the methods of Pekko Persistence's classes of these names. */
-@NullMarked
-package dev.converge.pekko.javadsl.crdt;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Stored history: snapshots and marks, the rule and the archive of compaction, exported pages, and
- * the times of a log's rows.
- */
-@NullMarked
-package dev.converge.pekko.journal.history;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The indexes by entity: the positions of each entity's rows, the Bloom filter of stored keys, and
- * the set of erased entities.
- */
-@NullMarked
-package dev.converge.pekko.journal.index;
-
-import org.jspecify.annotations.NullMarked;

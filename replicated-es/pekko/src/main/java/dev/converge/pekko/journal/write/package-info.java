@@ -1,8 +1,0 @@
-/**
- * The contents of a write transaction: the jobs of the commit thread, the batch that they fill, and
- * its SQL statements.
- */
-@NullMarked
-package dev.converge.pekko.journal.write;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The state from which a member derives its final, stable and floor frontiers. */
-@NullMarked
-package dev.converge.pekko.membership.frontier;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Combines the lists and statuses of several partitions into those of their node. */
-@NullMarked
-package dev.converge.pekko.merge;
-
-import org.jspecify.annotations.NullMarked;

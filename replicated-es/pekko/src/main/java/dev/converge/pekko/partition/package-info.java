@@ -1,5 +1,0 @@
-/** The division of entities into partitions. It has no I/O and depends on no other package here. */
-@NullMarked
-package dev.converge.pekko.partition;
-
-import org.jspecify.annotations.NullMarked;

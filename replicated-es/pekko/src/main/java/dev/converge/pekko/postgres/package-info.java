@@ -1,8 +1,0 @@
-/**
- * Connections to PostgreSQL: their login, session settings and deadlines, directly and through a
- * pooler.
- */
-@NullMarked
-package dev.converge.pekko.postgres;
-
-import org.jspecify.annotations.NullMarked;

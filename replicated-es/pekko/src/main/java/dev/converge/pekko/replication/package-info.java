@@ -1,9 +1,0 @@
-/**
- * The interfaces between a node's replication components: the link (package {@code peer}), the
- * replica set (package {@code membership}) and the journal. State machines make all decisions, on
- * one thread.
- */
-@NullMarked
-package dev.converge.pekko.replication;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** What the journal and the node's other tables share when they define their schemas. Internal. */
-@NullMarked
-package dev.converge.pekko.sql;
-
-import org.jspecify.annotations.NullMarked;

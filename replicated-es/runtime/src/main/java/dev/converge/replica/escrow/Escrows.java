@@ -1,0 +1,192 @@
+package dev.converge.replica.escrow;
+
+import dev.converge.replica.entity.EntityMsg;
+import dev.converge.replica.entity.EntityRuntime;
+import dev.converge.replica.entity.LocalRef;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.engine.event.OriginId;
+import dev.converge.engine.internal.membership.ReplicaSet;
+import dev.converge.entity.internal.escrow.Distribution;
+import dev.converge.escrow.Escrow;
+import dev.converge.escrow.EscrowCommand;
+import dev.converge.escrow.EscrowState;
+import dev.converge.pekko.CommandRefusedException;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.replica.partition.PartitionId;
+import dev.converge.replica.threads.Timeouts;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One partition's replica as a holder of {@linkplain Escrow escrows}. {@link ShareRequests} gets
+ * the units that its commands lack, and {@link ShareKeeper} gives away what it can spare.
+ * Thread-safe.
+ */
+public final class Escrows {
+  /** Only the gateway issues such request ids, and for an escrow only to enrolled devices. */
+  private static final Pattern DEVICE_REQUEST =
+      Pattern.compile("~([A-Za-z0-9-]{1,40})\\.[0-9a-z]{1,16}\\.[0-9]+");
+
+  final EntityRuntime runtime;
+  final EntityType<EscrowCommand, ?, EscrowState> type;
+  final PartitionId partition;
+  public final ShareRequests requests;
+  public final ShareKeeper keeper;
+
+  // See EscrowStatus.
+  final LongAdder local = new LongAdder();
+  final LongAdder waited = new LongAdder();
+  final LongAdder refused = new LongAdder();
+
+  private Escrows(
+      EntityRuntime runtime,
+      EntityType<EscrowCommand, ?, EscrowState> type,
+      PartitionId partition) {
+    this.runtime = runtime;
+    this.type = type;
+    this.partition = partition;
+    this.requests = new ShareRequests(this);
+    this.keeper = new ShareKeeper(this);
+  }
+
+  /** Returns null if the runtime does not host the built-in type. */
+  @SuppressWarnings("unchecked") // the test identifies the type
+  public static @Nullable Escrows of(EntityRuntime runtime, PartitionId partition) {
+    EntityType<?, ?, ?> type = runtime.types().get(Escrow.TYPE.name());
+    return type != null && Escrow.is(type)
+        ? new Escrows(runtime, (EntityType<EscrowCommand, ?, EscrowState>) type, partition)
+        : null;
+  }
+
+  public EscrowStatus status() {
+    return new EscrowStatus(keeper.oversold(), local.sum(), waited.sum(), refused.sum());
+  }
+
+  /** A node keeps its shares in its next incarnation, which first recovers what it had sold. */
+  String holder(ReplicaId replica) {
+    return Escrow.node(partition.nodeName(replica.name()));
+  }
+
+  /** Returns the replica names of the peers with which units can move now, by holder. */
+  Map<String, String> peers() {
+    Map<String, String> peers = new TreeMap<>();
+    ReplicaSet active = runtime.parts().replicas().activeSet();
+    if (active != null && active.members().contains(runtime.self())) {
+      active.members().forEach(member -> peers.put(holder(member), member.name()));
+      peers.values().retainAll(runtime.parts().peers().peers());
+    }
+    return peers;
+  }
+
+  /** Returns the members of the replica set as holders; empty before this node is in one. */
+  Set<String> members() {
+    ReplicaSet set = runtime.parts().replicas().set();
+    return set == null
+        ? Set.of()
+        : set.members().stream().map(this::holder).collect(Collectors.toSet());
+  }
+
+  /** Returns whether an active member is reconnecting, and so will soon be among the peers. */
+  boolean expectsPeer() {
+    ReplicaSet active = runtime.parts().replicas().activeSet();
+    return active != null
+        && active.members().stream()
+            .anyMatch(member -> runtime.parts().peers().isReconnecting(member.name()));
+  }
+
+  /**
+   * Returns those of the {@link #peers} that could spend a gift, because they host the built-in
+   * type.
+   */
+  Set<String> sellers() {
+    Map<String, String> sellers = peers();
+    sellers.values().removeIf(peer -> !runtime.options().hostsBuiltIn(peer, type.name()));
+    return sellers.keySet();
+  }
+
+  /** Returns whether all nodes that finality needs are reachable. */
+  boolean canFinalize() {
+    ReplicaSet active = runtime.parts().replicas().activeSet();
+    return active == null || peers().size() == active.members().size() - 1;
+  }
+
+  /**
+   * Adds to a command who sends and runs it.
+   *
+   * @throws CommandRefusedException if it would spend the share of another holder
+   * @throws EntityUnavailableException if it would spend units that this node may have sold
+   */
+  EscrowCommand atNode(String id, EscrowCommand command, @Nullable OriginId request) {
+    if (command instanceof EscrowCommand.Reclaim reclaim) {
+      requireNoMember(reclaim.holder());
+    }
+    Matcher device = DEVICE_REQUEST.matcher(request == null ? "" : request.value());
+    boolean spends =
+        command instanceof EscrowCommand.Acquire
+            || command instanceof EscrowCommand.Distribute
+            || (command instanceof EscrowCommand.Take && !device.matches());
+    if (spends && runtime.parts().replicas().hasUnrecovered(type.key(id))) {
+      throw new EntityUnavailableException(
+          "this node may have sold its share of the escrow '%s' in writes that it cannot recover; use another node, and see the alarm 'unrecovered'"
+              .formatted(id),
+          null);
+    }
+    return new EscrowCommand.AtNode(
+        holder(runtime.self()),
+        runtime.self().name(),
+        device.matches() ? Escrow.device(device.group(1)) : null,
+        request != null,
+        finalTime(),
+        command);
+  }
+
+  private void requireNoMember(String holder) {
+    Set<String> members = members();
+    if (holder.startsWith(Escrow.node("")) && (members.isEmpty() || members.contains(holder))) {
+      throw new CommandRefusedException(
+          holder + " may still sell its share; retire that node before you reclaim the share");
+    }
+  }
+
+  /** An entity has all events up to this time before it gets a message that is sent afterwards. */
+  long finalTime() {
+    return runtime.frontier().finalTime().packed();
+  }
+
+  /** Reads an entity as this node sees it. */
+  CompletionStage<Distribution> view(String id) {
+    long finalTime = finalTime();
+    ReplicaId self = runtime.self();
+    CompletableFuture<Distribution> view = new CompletableFuture<>();
+    runtime
+        .coldReads()
+        .read(
+            type,
+            type.key(id),
+            new EntityMsg.Query<>(
+                live ->
+                    Distribution.of(
+                        (EscrowState) live.state(),
+                        live.version(),
+                        holder(self),
+                        self.name(),
+                        finalTime),
+                view));
+    return Timeouts.within(runtime.settings().askTimeout(), view);
+  }
+
+  CompletionStage<EntityAnswer<EscrowState>> distribute(String id, EscrowCommand.Distribute how) {
+    return new LocalRef<>(runtime, partition, type, id).run(how);
+  }
+}

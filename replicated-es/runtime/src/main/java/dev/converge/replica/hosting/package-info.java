@@ -1,0 +1,7 @@
+/**
+ * Finds an entity's partition among those of this node.
+ */
+@NullMarked
+package dev.converge.replica.hosting;
+
+import org.jspecify.annotations.NullMarked;

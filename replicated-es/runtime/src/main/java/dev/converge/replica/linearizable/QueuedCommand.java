@@ -1,0 +1,73 @@
+package dev.converge.replica.linearizable;
+
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.replica.entity.command.Attempt;
+import dev.converge.entity.internal.types.Keys;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A linearizable command, from its arrival to its final outcome. Thread-safe. */
+public final class QueuedCommand {
+  /** Runs a command once. */
+  public interface Execution {
+    /** Returns the entity's response. Cancelling it releases the entity. */
+    CompletableFuture<EntityAnswer<Object>> start(Attempt attempt);
+  }
+
+  /** Is done once nobody waits for the command, which then does not run again. */
+  final CompletableFuture<?> caller;
+
+  /** Gets the final outcome. */
+  final CompletableFuture<EntityAnswer<Object>> result;
+
+  private final Execution execution;
+  private volatile @Nullable CompletableFuture<?> running;
+
+  public QueuedCommand(
+      CompletableFuture<?> caller,
+      CompletableFuture<EntityAnswer<Object>> result,
+      Execution execution) {
+    this.caller = caller;
+    this.result = result;
+    this.execution = execution;
+    if (isOfActor()) {
+      // An actor that stops cancels its command, and must not keep the entity.
+      result.whenComplete((answer, error) -> cancelRunning());
+    }
+  }
+
+  /** Returns whether an actor runs it. The actor has no other command until this one has ended. */
+  boolean isOfActor() {
+    return caller != result;
+  }
+
+  /** Ends the command if nobody waits for it; returns whether it has ended. */
+  boolean endIfAbandoned() {
+    if (caller.isDone()) {
+      result.cancel(false);
+    }
+    return result.isDone();
+  }
+
+  CompletableFuture<EntityAnswer<Object>> run(Attempt attempt) {
+    CompletableFuture<EntityAnswer<Object>> response = execution.start(attempt);
+    running = response;
+    cancelRunning();
+    return response;
+  }
+
+  private void cancelRunning() {
+    CompletableFuture<?> now = running;
+    if (now != null && isOfActor() && result.isCancelled()) {
+      now.cancel(false);
+    }
+  }
+
+  /** Fails the command without a decision. */
+  void abort(String key, String why) {
+    result.completeExceptionally(
+        new EntityUnavailableException(
+            "the command to %s was not decided (%s)".formatted(Keys.shown(key), why), null));
+  }
+}

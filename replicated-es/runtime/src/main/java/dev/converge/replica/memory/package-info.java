@@ -1,0 +1,5 @@
+/** The node's memory budget. Internal. */
+@NullMarked
+package dev.converge.replica.memory;
+
+import org.jspecify.annotations.NullMarked;
