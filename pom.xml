@@ -29,6 +29,9 @@
     <module>edge/android</module>
     <module>cluster-node/store</module>
     <module>cluster-node/embedded</module>
+    <module>cluster-node/services</module>
+    <module>cluster-node/http</module>
+    <module>cluster-node/devices</module>
     <module>cluster-node/core</module>
     <module>cluster-node/access</module>
     <module>cluster-node/embedding-tests</module>

@@ -87,7 +87,7 @@ export const SOAKS = {
   teams: { tests: 'TeamSimulationTest', pieces: 2, options: `${RANDOM} -Dconverge.seeds=10` },
   simulations: {
     tests:
-      'crdt/* replicated-es/engine/* replicated-es/entity/* cluster-node/store/* cluster-node/embedded/* cluster-node/core/* *HistoriesTest TimersAndReactionsTest',
+      'crdt/* replicated-es/engine/* replicated-es/entity/* cluster-node/store/* cluster-node/embedded/* cluster-node/services/* cluster-node/http/* cluster-node/devices/* *HistoriesTest TimersAndReactionsTest',
   },
   disks: { tests: 'node/disk/* replica/journal/* node/backup/* KilledDeviceTest', options: RANDOM },
   regions: { tests: '@region LocalRegionsProcessTest', options: RANDOM },

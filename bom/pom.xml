@@ -67,6 +67,21 @@
       </dependency>
       <dependency>
         <groupId>dev.converge</groupId>
+        <artifactId>converge-node-services</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.converge</groupId>
+        <artifactId>converge-node-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.converge</groupId>
+        <artifactId>converge-node-devices</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.converge</groupId>
         <artifactId>converge-node-core</artifactId>
         <version>${project.version}</version>
       </dependency>

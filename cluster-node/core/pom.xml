@@ -14,6 +14,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.converge</groupId>
+      <artifactId>converge-node-devices</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.converge</groupId>
       <artifactId>converge-crdt</artifactId>
     </dependency>
     <dependency>
@@ -46,10 +50,6 @@
     <dependency>
       <groupId>dev.converge</groupId>
       <artifactId>converge-node-embedded</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.converge</groupId>
-      <artifactId>converge-edge-protocol</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.converge</groupId>
@@ -87,16 +87,7 @@
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http2</artifactId>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.scala-lang</groupId>
@@ -130,50 +121,6 @@
       <groupId>org.apache.lucene</groupId>
       <artifactId>lucene-analysis-common</artifactId>
       <version>${lucene.version}</version>
-    </dependency>
-    <!-- The bounded caches of the devices' gateway. -->
-    <dependency>
-      <groupId>com.github.ben-manes.caffeine</groupId>
-      <artifactId>caffeine</artifactId>
-      <exclusions>
-        <!-- Nothing reads these annotations at run time. -->
-        <exclusion>
-          <groupId>com.google.errorprone</groupId>
-          <artifactId>error_prone_annotations</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- Tokens of identity providers. It has no dependencies of its own. -->
-    <dependency>
-      <groupId>com.nimbusds</groupId>
-      <artifactId>nimbus-jose-jwt</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- The manual that the web console links to. -->
-    <dependency>
-      <groupId>org.commonmark</groupId>
-      <artifactId>commonmark</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.commonmark</groupId>
-      <artifactId>commonmark-ext-gfm-tables</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.commonmark</groupId>
-      <artifactId>commonmark-ext-heading-anchor</artifactId>
-    </dependency>
-    <!-- GET /metrics: Prometheus' own client, which has no dependencies but its parts. -->
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-instrumentation-jvm</artifactId>
     </dependency>
     <!-- Traces: the API; and what sends them by the JDK's HTTP client, where OTEL_ variables say so. -->
     <dependency>
@@ -211,147 +158,9 @@
       </exclusions>
       <optional>true</optional>
     </dependency>
-    <dependency>
-      <groupId>org.postgresql</groupId>
-      <artifactId>postgresql</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.converge</groupId>
-      <artifactId>converge-edge-client</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-exporter-otlp</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-exporter-sender-jdk</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-sdk-testing</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.converge</groupId>
-      <artifactId>converge-test-support</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
   <build>
-    <resources>
-      <resource>
-        <directory>src/main/resources</directory>
-      </resource>
-      <resource>
-        <directory>../../docs</directory>
-        <targetPath>dev/converge/node/http/manual</targetPath>
-        <includes>
-          <include>*.md</include>
-          <include>redirects.txt</include>
-        </includes>
-      </resource>
-      <resource>
-        <directory>../..</directory>
-        <targetPath>dev/converge/node/http/manual</targetPath>
-        <includes>
-          <include>CHANGELOG.md</include>
-        </includes>
-      </resource>
-      <resource>
-        <directory>../../docs/pictures</directory>
-        <targetPath>dev/converge/node/http/manual</targetPath>
-        <!-- Only those that the pages display; the others would add 2.5 MB to every node. -->
-        <includes>
-          <include>boards-description.png</include>
-          <include>console.png</include>
-        </includes>
-      </resource>
-      <resource>
-        <directory>../../edge/js</directory>
-        <targetPath>dev/converge/node/http/edge</targetPath>
-        <includes>
-          <include>bundle/*.js</include>
-          <include>client/*.js</include>
-          <include>notes/*</include>
-        </includes>
-        <!-- The bundle has modules of these names, so their sources are never served. -->
-        <excludes>
-          <exclude>client/escrow.js</exclude>
-          <exclude>client/files*.js</exclude>
-          <exclude>client/finality.js</exclude>
-          <exclude>client/increments.js</exclude>
-          <exclude>client/index*.js</exclude>
-          <exclude>client/keyring.js</exclude>
-          <exclude>client/lazy*.js</exclude>
-          <exclude>client/memory*.js</exclude>
-          <exclude>client/rank.js</exclude>
-          <exclude>client/recovery.js</exclude>
-          <exclude>client/renewal.js</exclude>
-          <exclude>client/schemas.js</exclude>
-          <exclude>client/sealed.js</exclude>
-          <exclude>client/search.js</exclude>
-          <exclude>client/splices.js</exclude>
-          <exclude>client/textarea.js</exclude>
-        </excludes>
-      </resource>
-      <resource>
-        <directory>${maven.multiModuleProjectDirectory}</directory>
-        <targetPath>META-INF</targetPath>
-        <includes>
-          <include>LICENSE</include>
-          <include>NOTICE</include>
-        </includes>
-      </resource>
-    </resources>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- The console needs 15 KB of this 500 KB WebJar. -->
-            <id>preact</id>
-            <phase>generate-resources</phase>
-            <goals><goal>unpack</goal></goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.webjars.npm</groupId>
-                  <artifactId>preact</artifactId>
-                  <version>${preact.version}</version>
-                  <overWrite>true</overWrite>
-                </artifactItem>
-              </artifactItems>
-              <includes>**/preact.module.js,**/hooks.module.js,**/${preact.version}/LICENSE</includes>
-              <outputDirectory>${project.build.outputDirectory}</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Many of its tests wait for nodes and processes: two JVMs use that time. -->
-          <forkCount>${tests.forks}</forkCount>
-          <argLine>${waiting.jvm}</argLine>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -366,23 +175,4 @@
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <profile>
-      <!-- The long forms. -->
-      <id>full</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <converge.histories>300</converge.histories>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -168,7 +168,7 @@ class ConsoleTest {
   }
 
   private static List<String> files() throws Exception {
-    Path web = Path.of("../core/src/main/resources/dev/converge/node/http/web/console");
+    Path web = Path.of("../http/src/main/resources/dev/converge/node/http/web/console");
     try (Stream<Path> files = Files.list(web)) {
       return Stream.concat(
               Stream.of("/console.js", "/console.css"),

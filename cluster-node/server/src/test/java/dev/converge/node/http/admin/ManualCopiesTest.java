@@ -46,7 +46,7 @@ class ManualCopiesTest {
         assertThat(Files.readString(page)).as("%s", page).doesNotContain("language-mermaid");
       }
     }
-    assertThat(broken).as("a new picture must be listed in cluster-node/core/pom.xml").isEmpty();
+    assertThat(broken).as("a new picture must be listed in cluster-node/http/pom.xml").isEmpty();
     assertThat(copy.resolve("CHANGELOG.html")).exists();
     assertThat(copy.resolve("console.png")).exists();
   }

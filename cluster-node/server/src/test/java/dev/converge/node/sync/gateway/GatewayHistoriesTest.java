@@ -18,7 +18,7 @@ import dev.converge.node.entity.HostedType;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
-import dev.converge.node.sync.partition.ConflictFormat;
+import dev.converge.node.history.ConflictFormat;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.replica.memory.MemoryBudget;

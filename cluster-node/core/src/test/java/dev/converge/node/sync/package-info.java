@@ -1,4 +1,0 @@
-@NullMarked
-package dev.converge.node.sync;
-
-import org.jspecify.annotations.NullMarked;
