@@ -40,6 +40,7 @@
     <module>cluster-node/projection</module>
     <module>cluster-node/sharding</module>
     <module>cluster-node/server</module>
+    <module>cluster-node/integration-tests</module>
     <module>cluster-node/spring-boot-starter</module>
     <module>cluster-node/kafka</module>
     <module>examples</module>

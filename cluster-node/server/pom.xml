@@ -232,17 +232,6 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-sdk-testing</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.converge</groupId>
-      <artifactId>converge-projection</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <!-- Writes the journals that ReplicatedMigrationTest migrates. -->
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-typed_${scala.binary}</artifactId>
@@ -261,28 +250,6 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.standardwebhooks</groupId>
-      <artifactId>standardwebhooks</artifactId>
-      <version>1.3.0</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.cloudevents</groupId>
-      <artifactId>cloudevents-json-jackson</artifactId>
-      <version>${cloudevents.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.swagger.parser.v3</groupId>
-      <artifactId>swagger-parser-v3</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -330,28 +297,6 @@
               <outputFile>${project.build.directory}/runtime.classpath</outputFile>
             </configuration>
           </execution>
-          <execution>
-            <!-- For ShardingPluginTest, which deploys them beside a plugin. -->
-            <id>sharding-jars</id>
-            <phase>generate-test-resources</phase>
-            <goals><goal>copy</goal></goals>
-            <configuration>
-              <skip>${tests.quick}</skip>
-              <outputDirectory>${project.build.directory}/sharding</outputDirectory>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.apache.pekko</groupId>
-                  <artifactId>pekko-cluster-sharding_${scala.binary}</artifactId>
-                  <version>${pekko.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.pekko</groupId>
-                  <artifactId>pekko-cluster-sharding-typed_${scala.binary}</artifactId>
-                  <version>${pekko.version}</version>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -365,6 +310,13 @@
             </manifest>
           </archive>
         </configuration>
+        <executions>
+          <execution>
+            <!-- The integration tests share its fixtures. -->
+            <id>test-jar</id>
+            <goals><goal>test-jar</goal></goals>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -12,7 +12,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.FirstStart;
+import dev.converge.node.testing.FirstStart;
 import dev.converge.node.RestartingNode;
 import dev.converge.node.cli.status.WatchedNode;
 import dev.converge.node.config.DatabaseConfig;

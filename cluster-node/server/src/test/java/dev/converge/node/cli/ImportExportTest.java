@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.client.ConvergeClient;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.Stock;
+import dev.converge.node.testing.Stock;
 import dev.converge.node.cli.transfer.Workbooks;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;

@@ -7,7 +7,7 @@ import com.typesafe.config.ConfigUtil;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.fold.Folded;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.Stock;
+import dev.converge.node.testing.Stock;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.Cart;

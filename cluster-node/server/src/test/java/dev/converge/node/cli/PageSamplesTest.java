@@ -1,6 +1,6 @@
 package dev.converge.node.cli;
 
-import static dev.converge.node.Manual.blocks;
+import static dev.converge.node.testing.Manual.blocks;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

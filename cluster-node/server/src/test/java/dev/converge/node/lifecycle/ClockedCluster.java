@@ -14,7 +14,7 @@ import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.ListPages;
+import dev.converge.node.testing.ListPages;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.cluster.internal.HttpCalls;

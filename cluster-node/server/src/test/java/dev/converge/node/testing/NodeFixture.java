@@ -8,7 +8,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.ListPages;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;

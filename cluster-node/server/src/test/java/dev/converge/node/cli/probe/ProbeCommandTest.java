@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.edge.client.internal.shell.HttpTransport;
 import dev.converge.edge.client.shell.Transport;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.FirstStart;
+import dev.converge.node.testing.FirstStart;
 import dev.converge.node.RestartingNode;
 import dev.converge.node.cli.Main;
 import dev.converge.node.config.NodeConfig;
