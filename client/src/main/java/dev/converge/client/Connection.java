@@ -59,7 +59,7 @@ final class Connection implements Flow.Subscriber<String> {
                   tellsEndOfFirstRound = info.headers().firstValue(Request.RUN).isPresent();
                   return info.statusCode() == 200
                       ? BodySubscribers.fromLineSubscriber(
-                          this, lines -> "", StandardCharsets.UTF_8, null)
+                          this, _ -> "", StandardCharsets.UTF_8, null)
                       : BodySubscribers.ofString(StandardCharsets.UTF_8);
                 });
     exchange = sent;

@@ -324,7 +324,7 @@ public final class ConvergeClient implements AutoCloseable {
     private Limits limits = Limits.DEFAULT;
     private Supplier<String> keys = () -> UUID.randomUUID().toString();
     private Supplier<String> token = () -> "";
-    private Consumer<URI> onConnect = node -> {};
+    private Consumer<URI> onConnect = _ -> {};
     private @Nullable HttpClient http;
     private @Nullable SSLContext trusted;
 

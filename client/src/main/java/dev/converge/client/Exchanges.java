@@ -35,7 +35,7 @@ final class Exchanges {
           TimeUnit.MINUTES,
           new SynchronousQueue<>(),
           Thread.ofPlatform().name("converge-client").daemon().factory(),
-          (task, full) -> Thread.ofVirtual().name("converge-client").start(task));
+          (task, _) -> Thread.ofVirtual().name("converge-client").start(task));
 
   private static final BodyHandler<String> TEXT = BodyHandlers.ofString(StandardCharsets.UTF_8);
 
@@ -115,7 +115,7 @@ final class Exchanges {
               }
             });
     result.whenComplete(
-        (response, error) -> {
+        (_, _) -> {
           if (!hasEnded.getAndSet(true)) {
             exchange.cancel(true);
           }

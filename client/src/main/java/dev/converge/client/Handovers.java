@@ -33,11 +33,11 @@ final class Handovers {
 
   /** Lets {@link #close} wait for a call that frees a lease. */
   CompletionStage<Void> awaited(CompletionStage<Void> call) {
-    CompletableFuture<?> ended = call.handle((done, error) -> true).toCompletableFuture();
+    CompletableFuture<?> ended = call.handle((_, _) -> true).toCompletableFuture();
     Object key = new Object();
     inFlight.put(key, ended);
     ended.thenRun(() -> inFlight.remove(key));
-    return ended.thenCompose(it -> call);
+    return ended.thenCompose(_ -> call);
   }
 
   /**

@@ -115,7 +115,7 @@ public final class HeldLease {
   private void renew() {
     long sentAt = System.nanoTime();
     if (isHeld()) {
-      client.renew(token).whenComplete((state, error) -> renewed(sentAt, error));
+      client.renew(token).whenComplete((_, error) -> renewed(sentAt, error));
     }
   }
 

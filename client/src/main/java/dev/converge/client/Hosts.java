@@ -91,7 +91,7 @@ final class Hosts {
       return false;
     }
     searchedAt = now;
-    pause = Math.max(MIN_PAUSE, Math.min(2 * pause, MAX_PAUSE));
+    pause = Math.clamp(2 * pause, MIN_PAUSE, MAX_PAUSE);
     return true;
   }
 

@@ -34,7 +34,7 @@ final class Later {
     CompletableFuture<T> from = first.toCompletableFuture();
     CompletableFuture<U> result = from.thenApply(then);
     result.whenComplete(
-        (value, error) -> {
+        (_, _) -> {
           if (!from.isDone()) {
             from.cancel(true);
           }
@@ -48,7 +48,7 @@ final class Later {
     alarm.thenRunAsync(task, THREADS);
     Future<?> timer =
         TIMER.schedule(() -> alarm.complete(null), pause.toNanos(), TimeUnit.NANOSECONDS);
-    alarm.whenComplete((due, cancelled) -> timer.cancel(false));
+    alarm.whenComplete((_, _) -> timer.cancel(false));
     return alarm;
   }
 }

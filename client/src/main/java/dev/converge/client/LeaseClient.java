@@ -104,7 +104,7 @@ public final class LeaseClient {
         .awaited(
             unless("held", freed)
                 .thenRun(() -> abandoned.remove(acquisition))
-                .thenCompose(done -> freeAbandoned()));
+                .thenCompose(_ -> freeAbandoned()));
   }
 
   /** Sends an acquisition. At this level, a retry gets its own token, not a later holder's. */
@@ -129,7 +129,7 @@ public final class LeaseClient {
   private CompletionStage<HeldLease> hold(long token, long sentAt, Consumer<Throwable> onLoss) {
     long now = System.nanoTime();
     if (now - sentAt > HeldLease.interval(duration).toNanos()) {
-      return renew(token).thenApply(renewed -> start(token, now, onLoss));
+      return renew(token).thenApply(_ -> start(token, now, onLoss));
     }
     return CompletableFuture.completedFuture(start(token, sentAt, onLoss));
   }
@@ -159,7 +159,7 @@ public final class LeaseClient {
 
   /** Takes the refusal with this code for a success. */
   private static CompletionStage<Void> unless(String code, CompletionStage<?> call) {
-    return call.<Void>thenApply(done -> null)
+    return call.<Void>thenApply(_ -> null)
         .exceptionallyCompose(
             error ->
                 isRefusal(error, code)

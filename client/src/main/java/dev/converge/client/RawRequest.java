@@ -53,7 +53,7 @@ final class RawRequest<T> {
   CompletionStage<HttpResponse<T>> send() {
     Runnable closing = () -> fail(new IOException("the client is closed"));
     result.whenComplete(
-        (response, error) -> {
+        (_, _) -> {
           transport.underWay().ended(closing);
           abortIfFailed();
         });

@@ -210,7 +210,7 @@ final class Request {
   CompletionStage<Answer> send() {
     transport.underWay().began(closing);
     answer.whenComplete(
-        (done, error) -> {
+        (_, _) -> {
           transport.underWay().ended(closing);
           stop();
         });
@@ -221,7 +221,7 @@ final class Request {
       transport
           .merged(seen)
           .whenComplete(
-              (merged, error) -> {
+              (_, error) -> {
                 if (error == null) {
                   attempt();
                 } else {
@@ -376,7 +376,7 @@ final class Request {
             ? joined(
                 query,
                 "timeout="
-                    + Math.max(1, Math.min(MAX_TIMEOUT_MILLIS, limit.toMillis() * 2 / 3))
+                    + Math.clamp(limit.toMillis() * 2 / 3, 1, MAX_TIMEOUT_MILLIS)
                     + "ms")
             : query;
     return all.isEmpty() ? "" : "?" + all;
@@ -515,7 +515,7 @@ final class Request {
             });
     underWay = pausing;
     pausing.whenComplete(
-        (done, stopped) -> {
+        (_, stopped) -> {
           if (stopped != null) {
             over(why);
           }

@@ -263,7 +263,7 @@ final class Transport {
         ? CompletableFuture.completedFuture(null)
         : session
             .merge(() -> request("GET", ANY_ENTITY, "consistency=local").session(session).send())
-            .thenCompose(more -> merged(session));
+            .thenCompose(_ -> merged(session));
   }
 
   CompletionStage<JsonNode> get(String path) {

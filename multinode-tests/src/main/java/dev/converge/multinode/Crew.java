@@ -239,7 +239,7 @@ final class Crew {
     answers.forEach(
         (name, answer) ->
             answer.whenComplete(
-                (done, error) -> {
+                (_, error) -> {
                   if (error != null) {
                     first.completeExceptionally(failure(name, error));
                   }
@@ -247,7 +247,7 @@ final class Crew {
     CompletableFuture<?>[] all = answers.values().toArray(CompletableFuture[]::new);
     CompletableFuture.allOf(all)
         .whenComplete(
-            (done, error) -> {
+            (_, error) -> {
               if (error == null) {
                 first.complete(null);
               }

@@ -32,7 +32,7 @@ final class FreePorts {
     int first = reservation.getLocalPort();
     List<Integer> ports =
         IntStream.range(0, BLOCK_SIZE)
-            .mapToObj(i -> first + tried++ % BLOCK_SIZE)
+            .mapToObj(_ -> first + tried++ % BLOCK_SIZE)
             .filter(FreePorts::isFree)
             .limit(count)
             .toList();

@@ -61,7 +61,7 @@ final class MultiNodeExtension
 
   private static Running running(ExtensionContext context) {
     Store store = context.getRoot().getStore(NAMESPACE);
-    return store.getOrComputeIfAbsent("running", key -> new Running(), Running.class);
+    return store.getOrComputeIfAbsent("running", _ -> new Running(), Running.class);
   }
 
   private static Layout layout(ExtensionContext context) {

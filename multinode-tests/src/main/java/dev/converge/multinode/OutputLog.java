@@ -55,7 +55,7 @@ final class OutputLog implements AutoCloseable {
   }
 
   synchronized void line(String node, String line) {
-    Deque<String> lines = last.computeIfAbsent(node, name -> new ArrayDeque<>());
+    Deque<String> lines = last.computeIfAbsent(node, _ -> new ArrayDeque<>());
     lines.addLast(line);
     if (lines.size() > KEPT) {
       lines.removeFirst();

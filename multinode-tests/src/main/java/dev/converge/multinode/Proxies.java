@@ -42,7 +42,7 @@ final class Proxies implements AutoCloseable {
                 (from, port) ->
                     started.proxies.add(
                         LinkProxy.start(
-                            port, places.of(to).service(), host -> started.link(from, to))));
+                            port, places.of(to).service(), _ -> started.link(from, to))));
       }
     }
     return started;
@@ -53,7 +53,7 @@ final class Proxies implements AutoCloseable {
   }
 
   private Way way(String from, String to) {
-    return ways.computeIfAbsent(from + " " + to, fresh -> new Way());
+    return ways.computeIfAbsent(from + " " + to, _ -> new Way());
   }
 
   void slow(String from, String to, Duration delay) {

@@ -107,7 +107,7 @@ final class SharedClasses {
       return Optional.empty();
     }
     String file = wanted.toString();
-    return Optional.of(node -> dump(Path.of(file)));
+    return Optional.of(_ -> dump(Path.of(file)));
   }
 
   private static void dump(Path file) throws Exception {

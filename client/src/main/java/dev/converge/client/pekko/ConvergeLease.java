@@ -38,7 +38,7 @@ public final class ConvergeLease extends Lease {
   private final LeaseSettings settings;
   private final LeaseClient client;
   private volatile @Nullable HeldLease held;
-  private volatile Consumer<Optional<Throwable>> onLoss = cause -> {};
+  private volatile Consumer<Optional<Throwable>> onLoss = _ -> {};
 
   /** The latest call. Each waits for the one before, so that a release follows an acquisition. */
   private CompletionStage<?> last = completedFuture(true);
@@ -86,7 +86,7 @@ public final class ConvergeLease extends Lease {
 
   @Override
   public CompletionStage<Boolean> acquire() {
-    return acquire(cause -> {});
+    return acquire(_ -> {});
   }
 
   @Override
@@ -116,13 +116,13 @@ public final class ConvergeLease extends Lease {
         () -> {
           HeldLease lease = held;
           CompletionStage<Void> released = lease == null ? completedFuture(null) : lease.release();
-          return released.thenCombine(client.abandon(), (first, second) -> true);
+          return released.thenCombine(client.abandon(), (_, _) -> true);
         });
   }
 
   private synchronized CompletionStage<Boolean> inOrder(Supplier<CompletionStage<Boolean>> call) {
     CompletableFuture<Boolean> result =
-        last.handle((done, error) -> true).thenCompose(ended -> call.get()).toCompletableFuture();
+        last.handle((_, _) -> true).thenCompose(_ -> call.get()).toCompletableFuture();
     last = result;
     return result.copy();
   }

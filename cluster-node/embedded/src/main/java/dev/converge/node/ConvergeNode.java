@@ -245,7 +245,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
 
   /** Returns the name of this worker's region; empty if the node is not a worker. */
   public Optional<String> region() {
-    return wiring.storage().worker().map(it -> config.name());
+    return wiring.storage().worker().map(_ -> config.name());
   }
 
   /** Returns the partitions that are open on this node, in ascending order. */
@@ -453,7 +453,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
       LOG.info("{} has stopped", name);
       terminated.complete(null);
     } else {
-      terminated.handle((stopped, error) -> true).join();
+      terminated.handle((_, _) -> true).join();
     }
   }
 

@@ -109,14 +109,14 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
     running
         .terminated()
         .whenComplete(
-            (ended, error) -> {
+            (_, error) -> {
               if (error != null) {
                 terminated.completeExceptionally(error);
               } else if (running.isLeaving()) {
                 terminated.complete(null);
               }
             });
-    running.over().thenAccept(over -> inBackground(() -> restart(running)));
+    running.over().thenAccept(_ -> inBackground(() -> restart(running)));
   }
 
   private static void inBackground(Runnable task) {

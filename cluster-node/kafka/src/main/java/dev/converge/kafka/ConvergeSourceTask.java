@@ -45,7 +45,7 @@ public final class ConvergeSourceTask extends SourceTask {
       Thread thread = new Thread(() -> read(reader), "converge-feed-" + type);
       thread.setDaemon(true);
       // Without this, an error such as a full heap would leave a running task that sends nothing.
-      thread.setUncaughtExceptionHandler((ended, error) -> failure = error);
+      thread.setUncaughtExceptionHandler((_, error) -> failure = error);
       threads.add(thread);
     }
     threads.forEach(Thread::start);

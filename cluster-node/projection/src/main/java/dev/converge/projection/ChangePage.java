@@ -107,7 +107,7 @@ record ChangePage<E, S>(
       String next,
       boolean atEnd,
       @Nullable String blocked) {
-    String last = changes.isEmpty() ? from : changes.get(changes.size() - 1).offset();
+    String last = changes.isEmpty() ? from : changes.getLast().offset();
     // Among the first states, only the cursors of entries have a bounded length.
     if (!next.equals(last) && !FirstStates.isCursor(next)) {
       changes.add(new Change.Progress<E, S>(next));

@@ -109,7 +109,7 @@ public final class ConvergeSource<E, S> extends SourceProvider<String, Change<E,
   Source<ChangePage<E, S>, NotUsed> pages(Optional<String> offset) {
     Position first = new Position(offset.orElse(FirstStates.START), READY, null);
     return Source.<Position, ChangePage<E, S>>unfoldAsync(
-        first, position -> position.more().thenCompose(more -> next(position)));
+        first, position -> position.more().thenCompose(_ -> next(position)));
   }
 
   private CompletionStage<Optional<Pair<Position, ChangePage<E, S>>>> next(Position from) {

@@ -55,7 +55,7 @@ final class FencedSource<E, S> extends SourceProvider<String, FencedSource.Batch
 
   @Override
   public String extractOffset(Batch<E, S> batch) {
-    return batch.changes().get(batch.changes().size() - 1).offset();
+    return batch.changes().getLast().offset();
   }
 
   @Override

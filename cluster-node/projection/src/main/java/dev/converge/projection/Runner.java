@@ -60,7 +60,7 @@ final class Runner {
         .onAnyMessage(message -> receive(context, message))
         .onSignal(
             PostStop.class,
-            signal -> {
+            _ -> {
               watch.close();
               return Behaviors.same();
             })
@@ -70,7 +70,7 @@ final class Runner {
   private Behavior<Object> receive(ActorContext<Object> context, Object message) {
     if (message == Step.PREPARE) {
       ActorRef<Object> self = context.getSelf();
-      prepare.get().whenComplete((done, error) -> self.tell(error == null ? Step.RUN : error));
+      prepare.get().whenComplete((_, error) -> self.tell(error == null ? Step.RUN : error));
     } else if (message == Step.RUN) {
       context.spawn(ProjectionBehavior.create(projection), "projection");
     } else if (message instanceof Throwable error) {

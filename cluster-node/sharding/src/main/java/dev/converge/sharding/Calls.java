@@ -70,7 +70,7 @@ final class Calls {
     if (delivery != Delivery.POLL && !services.isServing(partition)) {
       long cost = (long) request.length + CALL_BYTES;
       long before = bytes.getAndAdd(cost);
-      call.response.whenComplete((done, error) -> bytes.addAndGet(-cost));
+      call.response.whenComplete((_, _) -> bytes.addAndGet(-cost));
       if (before > 0 && before + cost > mostBytes) {
         call.fail("too many requests are waiting for other workers");
         return call.response;

@@ -51,7 +51,7 @@ public final class DatabaseLease extends Lease {
 
   @Override
   public CompletionStage<Boolean> acquire() {
-    return acquire(cause -> {});
+    return acquire(_ -> {});
   }
 
   @Override

@@ -194,7 +194,7 @@ final class Exchange {
                 .filter(call -> call.host().equals(leaving) && call.isForPartitionOnce())
                 .map(Pending::result)
                 .toArray(CompletableFuture<?>[]::new))
-        .thenApply(ended -> Result.of(Outcome.DONE, ""));
+        .thenApply(_ -> Result.of(Outcome.DONE, ""));
   }
 
   private void send(ActorRef to, Message message) {
@@ -311,7 +311,7 @@ final class Exchange {
     public Receive createReceive() {
       return receiveBuilder()
           .match(Send.class, this::enqueue)
-          .matchEquals(Flush.NOW, now -> flush())
+          .matchEquals(Flush.NOW, _ -> flush())
           .match(Batch.class, this::unpack)
           // A worker of 0.7.0 also sends calls and replies singly.
           .match(Call.class, call -> received(call, getSender()))
@@ -321,7 +321,7 @@ final class Exchange {
               ClusterEvent.UnreachableMember.class,
               event -> routes.forget(event.member().address()))
           .match(ClusterEvent.MemberRemoved.class, event -> removed(event.member().address()))
-          .matchAny(other -> {})
+          .matchAny(_ -> {})
           .build();
     }
 
@@ -351,7 +351,7 @@ final class Exchange {
     @Override
     public void postStop() {
       flush();
-      giveUp(call -> true, "this worker has left the region");
+      giveUp(_ -> true, "this worker has left the region");
     }
   }
 }

@@ -67,10 +67,10 @@ final class PartitionActor extends AbstractActor {
         .match(Locate.class, locate -> getSender().tell(located(locate), endpoint))
         .matchEquals(
             Stop.HAND_OVER,
-            stop ->
+            _ ->
                 services
                     .handOver(partition)
-                    .whenComplete((closed, error) -> self.tell(PoisonPill.getInstance(), self)))
+                    .whenComplete((_, _) -> self.tell(PoisonPill.getInstance(), self)))
         .build();
   }
 

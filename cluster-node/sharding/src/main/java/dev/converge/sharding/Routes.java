@@ -88,7 +88,7 @@ final class Routes {
   private void learn(int partition, Route route, boolean isServing) {
     routes.compute(
         partition,
-        (same, known) -> {
+        (_, known) -> {
           if (known != null && route.sentAt() - known.sentAt() < 0) {
             return known; // overtaken by a later response
           }

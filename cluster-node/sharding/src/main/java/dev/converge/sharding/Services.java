@@ -83,7 +83,7 @@ final class Services {
         .drained
         .completeOnTimeout(null, DRAIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
         .thenCompose(
-            drained ->
+            _ ->
                 assignments.containsKey(partition)
                     ? assignment.drained
                     : hosting.revoke(partition));

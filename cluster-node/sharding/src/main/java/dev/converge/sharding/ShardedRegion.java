@@ -71,7 +71,7 @@ final class ShardedRegion implements RegionMember {
         new Calls(
             worker,
             services,
-            () -> workerSystem().filter(it -> !lacksDatabase()).map(it -> it.exchange),
+            () -> workerSystem().filter(_ -> !lacksDatabase()).map(it -> it.exchange),
             parts.scheduler(),
             Runtime.getRuntime().maxMemory() / 8);
     suppliers.put(RegionJoiner.SERVERS, () -> String.join(" ", parts.otherServers().get()));

@@ -72,7 +72,7 @@ public final class ConvergeAutoConfiguration {
         CompletableFuture.anyOf(
                 node.over().toCompletableFuture(), node.terminated().toCompletableFuture())
             .whenComplete(
-                (ended, error) -> {
+                (_, _) -> {
                   if (!ready.getApplicationContext().isClosed()) {
                     AvailabilityChangeEvent.publish(
                         ready.getApplicationContext(), LivenessState.BROKEN);

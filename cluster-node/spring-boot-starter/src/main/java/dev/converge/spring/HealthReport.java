@@ -30,7 +30,7 @@ record HealthReport(String status, Map<String, Object> details) {
       details.put(
           "reason",
           terminated
-              .handle((stopped, error) -> error == null ? "stopped" : error.toString())
+              .handle((_, error) -> error == null ? "stopped" : error.toString())
               .join());
       return new HealthReport("DOWN", details);
     }

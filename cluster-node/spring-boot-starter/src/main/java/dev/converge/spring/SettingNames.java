@@ -55,7 +55,7 @@ final class SettingNames {
     while (next < name.getNumberOfElements()) {
       int first = next++;
       String key = name.getElement(first, Form.ORIGINAL);
-      if (!BY_TYPE.contains(path.get(path.size() - 1))) {
+      if (!BY_TYPE.contains(path.getLast())) {
         StringBuilder joined = new StringBuilder();
         for (int last = first; last < name.getNumberOfElements(); last++) {
           String known = keys.get(joined.append(name.getElement(last, Form.UNIFORM)).toString());

@@ -193,7 +193,7 @@ public static Entities across(
       Partitions partitions, Collection<? extends EntityType<?, ?, ?>> types) {
     return new Entities(
         types,
-        named ->
+        _ ->
             RoutedEntities.over(
                 partitions, FinalFeed.across(partitions), RoutedEntities.REOPENING_LIMIT));
   }
@@ -325,7 +325,7 @@ public Optional<Partitions> partitions() {
   @InternalApi
 public Entities hostedHere() {
     EntityPlacement here = placement.hostedHere();
-    return here == placement ? this : new Entities(types.values(), named -> here);
+    return here == placement ? this : new Entities(types.values(), _ -> here);
   }
 
   /**

@@ -241,7 +241,7 @@ public ReplicaFeed replica() {
    * @throws IllegalArgumentException if the cursor belongs to another partition or partition count
    */
   public CompletionStage<Page> page(FeedCursor from, int limit) {
-    return read(from, limit, entity -> true, false, false).thenApply(read -> read.result().page());
+    return read(from, limit, _ -> true, false, false).thenApply(read -> read.result().page());
   }
 
   /**
@@ -312,7 +312,7 @@ public ReplicaFeed replica() {
               FeedPageBuilder builder = new FeedPageBuilder(from, page, reportsUnreadable);
               return CompletableFuture.allOf(lookups.values().toArray(CompletableFuture<?>[]::new))
                   .thenApply(
-                      done -> {
+                      _ -> {
                         Function<Wanted, Lookup> found =
                             one -> Objects.requireNonNull(lookups.get(one.entity())).join();
                         return builder.build(all, wanted.size(), found);
@@ -346,7 +346,7 @@ public ReplicaFeed replica() {
       List<Wanted> wanted, Function<String, FeedReplica> replicaOf, boolean needsStates) {
     Map<EntityKey, List<Dot>> dots = new LinkedHashMap<>();
     for (Wanted one : wanted) {
-      dots.computeIfAbsent(one.entity(), entity -> new ArrayList<>()).add(one.record().dot());
+      dots.computeIfAbsent(one.entity(), _ -> new ArrayList<>()).add(one.record().dot());
     }
     Map<String, CompletionStage<Boolean>> elsewhere = new HashMap<>();
     Map<EntityKey, CompletableFuture<Lookup>> lookups = new HashMap<>();
@@ -478,7 +478,7 @@ public static final class Control {
                       replica.stateAt(key, time);
                     }
                   };
-              done = done.thenCompose(before -> eachKey(replica, Keys.key(type, ""), "", check));
+              done = done.thenCompose(_ -> eachKey(replica, Keys.key(type, ""), "", check));
             }
             return done;
           });

@@ -129,7 +129,7 @@ public final class FeatureWiring implements NodeFeatures {
             settings
                 .access()
                 .maxLag()
-                .filter(it -> !settings.access().rules().isEmpty())
+                .filter(_ -> !settings.access().rules().isEmpty())
                 .map(watchLag)
                 .orElse(() -> false);
         rules =

@@ -146,7 +146,7 @@ public final class OfflineRestore {
   }
 
   private static RestoredStore whole(NodeConfig node) {
-    return new RestoredStore(1, whole -> NodeStorage.openStore(node));
+    return new RestoredStore(1, _ -> NodeStorage.openStore(node));
   }
 
   private static RestoredStore divided(NodeConfig node, PartitionLayout layout) {

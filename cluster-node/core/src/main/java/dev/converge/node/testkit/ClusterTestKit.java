@@ -92,7 +92,7 @@ public final class ClusterTestKit implements AutoCloseable {
 
     /** Adds an action that runs before each start of each node, for example to serve a type. */
     public Builder configure(Consumer<NodeBuilder> action) {
-      setup.add((builder, node) -> action.accept(builder));
+      setup.add((builder, _) -> action.accept(builder));
       return this;
     }
 

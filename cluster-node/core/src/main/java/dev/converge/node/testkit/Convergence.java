@@ -175,7 +175,7 @@ final class Convergence {
     List<T> all = new ArrayList<>();
     for (List<T> page = pageAfter.apply(""); !page.isEmpty(); ) {
       all.addAll(page);
-      page = pageAfter.apply(key.apply(page.get(page.size() - 1)));
+      page = pageAfter.apply(key.apply(page.getLast()));
     }
     return all;
   }

@@ -122,7 +122,7 @@ public final class ActorCluster implements AutoCloseable {
   }
 
   private ActorCluster run() {
-    peers.answer(TOPIC, question -> CompletableFuture.completedFuture(seat().toBytes()));
+    peers.answer(TOPIC, _ -> CompletableFuture.completedFuture(seat().toBytes()));
     thread.repeat(Duration.ZERO, PAUSE, this::look);
     return this;
   }

@@ -33,7 +33,7 @@ public final class Faults {
   private final Supplier<Set<String>> peers;
   private volatile Set<String> published = Set.of();
 
-  private volatile Predicate<String> blocked = name -> false;
+  private volatile Predicate<String> blocked = _ -> false;
   private volatile Map<String, Duration> delays = Map.of();
 
   /** Makes a new set of names take effect. Guarded by this. */

@@ -64,7 +64,7 @@ public record JwtConfig(
   }
 
   private static void checkTemplates(Section jwt, String key, boolean areTypes) {
-    List<String> templates = jwt.texts(key, text -> true, "must be a list of scopes");
+    List<String> templates = jwt.texts(key, _ -> true, "must be a list of scopes");
     ScopeTemplates.problem(templates, areTypes).ifPresent(problem -> jwt.problem(key, problem));
   }
 

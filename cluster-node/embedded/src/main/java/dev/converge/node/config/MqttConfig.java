@@ -59,7 +59,7 @@ public record MqttConfig(
   }
 
   private static String text(Section section, String key, String rule) {
-    return section.has(key) ? section.text(key, text -> true, rule, "") : "";
+    return section.has(key) ? section.text(key, _ -> true, rule, "") : "";
   }
 
   /** Returns the broker's URL without credentials. */

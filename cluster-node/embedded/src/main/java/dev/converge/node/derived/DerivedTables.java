@@ -18,7 +18,7 @@ public final class DerivedTables implements AutoCloseable {
 
   /** Opens or creates the file, and creates the missing tables. */
   public DerivedTables(DerivedFile file, List<String> definitions, JournalGroup group) {
-    this.tables = Tables.openWithReaders(file.address(), types -> definitions, group);
+    this.tables = Tables.openWithReaders(file.address(), _ -> definitions, group);
   }
 
   public <T> T write(Tables.Work<T> work) throws SQLException {

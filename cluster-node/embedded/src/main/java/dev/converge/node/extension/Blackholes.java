@@ -28,7 +28,7 @@ final class Blackholes {
     if (!(system.settings().config().getBoolean("pekko.remote.artery.advanced.test-mode")
         && system.provider() instanceof RemoteActorRefProvider remote
         && remote.transport() instanceof ArteryTransport artery)) {
-      return name -> false;
+      return _ -> false;
     }
     SharedTestState links = tableOf(artery);
     Address self = remote.getDefaultAddress();

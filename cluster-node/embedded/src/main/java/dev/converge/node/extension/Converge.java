@@ -153,7 +153,7 @@ public static void startIfAbsent(ClassicActorSystemProvider system) {
     system.registerOnTermination((Runnable) this::stop);
     EntitiesBinding binding = EntitiesBinding.of(system);
     // The node replaces this binding before it counts as started.
-    binding.bind(started.thenCompose(running -> binding.running()));
+    binding.bind(started.thenCompose(_ -> binding.running()));
     isLaunched = true;
     if (own.hasPath(REGION)) {
       startNode(launcher, own);

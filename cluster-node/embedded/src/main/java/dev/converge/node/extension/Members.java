@@ -92,7 +92,7 @@ final class Members extends AbstractActorWithTimers {
     return receiveBuilder()
         .match(MemberUp.class, event -> up(event.member().address()))
         .match(MemberRemoved.class, event -> silent.remove(event.member().address()))
-        .match(Tick.class, tick -> look())
+        .match(Tick.class, _ -> look())
         .match(String.class, this::hear)
         .match(ActorIdentity.class, this::identified)
         .match(ConvergeNode.class, this::runs)

@@ -79,7 +79,7 @@ public final class HealthMonitor implements AutoCloseable {
       boolean listsPartitions) {
     public static Placement local(PartitionLayout layout) {
       return new Placement(
-          number -> false, number -> true, open -> !open.isEmpty(), layout.isPartitioned());
+          _ -> false, _ -> true, open -> !open.isEmpty(), layout.isPartitioned());
     }
 
     public static Placement inRegion(
@@ -88,7 +88,7 @@ public final class HealthMonitor implements AutoCloseable {
       return new Placement(
           isElsewhere,
           hasFailed,
-          open -> IntStream.range(0, partitions.layout().count()).allMatch(isServed),
+          _ -> IntStream.range(0, partitions.layout().count()).allMatch(isServed),
           true);
     }
   }

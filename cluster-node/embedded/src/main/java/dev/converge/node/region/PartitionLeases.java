@@ -73,7 +73,7 @@ public final class PartitionLeases implements JournalLease, AutoCloseable {
   /** Returns all leases of this worker on a server. */
   public Leases at(DatabaseAddress server) {
     return servers.computeIfAbsent(
-        server.url(), url -> new Leases(Servers.named(server, worker), owner, time, newThread()));
+        server.url(), _ -> new Leases(Servers.named(server, worker), owner, time, newThread()));
   }
 
   /** Includes a server in {@link #reached}. */

@@ -101,7 +101,7 @@ public final class NodeTls implements ConnectionTls {
   public static NodeTls of(TlsConfig files) {
     return ALL.computeIfAbsent(
         files,
-        same -> {
+        _ -> {
           try {
             return new NodeTls(files);
           } catch (IOException | GeneralSecurityException e) {

@@ -156,7 +156,7 @@ public final class DatabaseCheck {
         servers.stream().map(server -> ask(() -> ServerFacts.read(server))).toList();
     boolean isNew =
         !facts.isEmpty()
-            && facts.get(0).thenApply(it -> !it.hasData()).exceptionally(error -> false).join();
+            && facts.get(0).thenApply(it -> !it.hasData()).exceptionally(_ -> false).join();
     List<Finding> findings = new ArrayList<>();
     for (int index = 0; index < servers.size(); index++) {
       DatabaseAddress server = servers.get(index);

@@ -37,12 +37,12 @@ record LayoutTable(DatabaseAddress address) implements LayoutLocation {
     for (DatabaseAddress server : placement.servers()) {
       if (!server.equals(address)) {
         Sql.transaction(
-            server, (connection, base) -> createSchemas(connection, server, placement, layout));
+            server, (connection, _) -> createSchemas(connection, server, placement, layout));
       }
     }
     Sql.transaction(
         address,
-        (connection, base) -> {
+        (connection, _) -> {
           Sql.execute(connection, "CREATE TABLE " + TABLE + " (layout TEXT NOT NULL)");
           createSchemas(connection, address, placement, layout);
           return Sql.update(
@@ -65,7 +65,7 @@ record LayoutTable(DatabaseAddress address) implements LayoutLocation {
   public void replace(byte[] encoded) {
     Sql.transaction(
         address,
-        (connection, schema) ->
+        (connection, _) ->
             Sql.update(
                 connection, "UPDATE " + TABLE + " SET layout = ?", new String(encoded, UTF_8)));
   }

@@ -54,7 +54,7 @@ final class OfflineAccess implements AutoCloseable {
       DatabaseAddress server = placement.at(placement.urls().get(number));
       String lease = LeaseTable.ofPartition(number);
       Optional<String> holder =
-          Sql.transaction(server, (connection, schema) -> LeaseTable.holder(connection, lease));
+          Sql.transaction(server, (connection, _) -> LeaseTable.holder(connection, lease));
       if (holder.isPresent()) {
         throw new StartupException(
             "The region is in use: %s holds the lease of partition %s. %s Nothing was changed."

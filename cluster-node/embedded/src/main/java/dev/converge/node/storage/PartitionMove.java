@@ -68,7 +68,7 @@ public final class PartitionMove {
   /** Returns the target of the unfinished move, if there is one. */
   public Optional<DatabaseAddress> unfinished() {
     Placement placement = placement();
-    return Sql.transaction(first, (connection, schema) -> MoveRecord.read(connection, number))
+    return Sql.transaction(first, (connection, _) -> MoveRecord.read(connection, number))
         .map(move -> placement.at(move.target()));
   }
 
@@ -87,7 +87,7 @@ public final class PartitionMove {
     requireConfiguredSource();
     try (RegionLock lock = RegionLock.move(first)) {
       Placement placement = placement();
-      Optional<MoveRecord> begun = lock.transaction((c, schema) -> MoveRecord.read(c, number));
+      Optional<MoveRecord> begun = lock.transaction((c, _) -> MoveRecord.read(c, number));
       if (begun.isPresent() && !begun.get().target().equals(target)) {
         throw refused(
             "its move to %s is unfinished; repeat that move, or cancel it with --cancel"
@@ -136,7 +136,7 @@ public final class PartitionMove {
     if (move.aside().getBytes(UTF_8).length > LONGEST_NAME) {
       throw refused("the schema name " + move.aside() + " would be too long");
     }
-    lock.transaction((connection, schema) -> move.begin(connection, number));
+    lock.transaction((connection, _) -> move.begin(connection, number));
     return move;
   }
 
@@ -158,7 +158,7 @@ public final class PartitionMove {
     progress.accept(Step.COPIED);
     // The lease is still seized if the partition has been on this server before.
     LeaseTable.release(to.connection(), to.lease(), OWNER);
-    lock.transaction((connection, schema) -> move.complete(connection, number));
+    lock.transaction((connection, _) -> move.complete(connection, number));
     progress.accept(Step.SWITCHED);
   }
 
@@ -171,7 +171,7 @@ public final class PartitionMove {
     requireConfiguredSource();
     try (RegionLock lock = RegionLock.move(first)) {
       Placement placement = placement();
-      Optional<MoveRecord> move = lock.transaction((c, schema) -> MoveRecord.read(c, number));
+      Optional<MoveRecord> move = lock.transaction((c, _) -> MoveRecord.read(c, number));
       if (move.isEmpty()) {
         return false;
       }
@@ -189,7 +189,7 @@ public final class PartitionMove {
       } catch (SQLException e) {
         throw Sql.failure(placement.serverOf(id), e);
       }
-      lock.transaction((connection, schema) -> MoveRecord.cancel(connection, number));
+      lock.transaction((connection, _) -> MoveRecord.cancel(connection, number));
       return true;
     }
   }

@@ -72,7 +72,7 @@ public final class Readdressing {
           old.stream().flatMap(url -> placement.partitionsAt(url).stream()).sorted().toList();
       verify(placement, placement.at(target), partitions);
       RegionSetup.prepare(placement.at(target), first);
-      lock.transaction((connection, schema) -> replace(connection, old, target));
+      lock.transaction((connection, _) -> replace(connection, old, target));
       return partitions;
     }
   }
@@ -91,7 +91,7 @@ public final class Readdressing {
     }
     for (int number : partitions) {
       PartitionId id = new PartitionId(number, placement.urls().size());
-      Optional<MoveRecord> move = Sql.transaction(first, (c, base) -> MoveRecord.read(c, number));
+      Optional<MoveRecord> move = Sql.transaction(first, (c, _) -> MoveRecord.read(c, number));
       boolean isThere =
           Sql.transaction(
               target,
@@ -106,7 +106,7 @@ public final class Readdressing {
                 .formatted(shown, number, region));
       }
     }
-    if (Sql.transaction(target, (c, base) -> Sql.strings(c, "SHOW transaction_read_only"))
+    if (Sql.transaction(target, (c, _) -> Sql.strings(c, "SHOW transaction_read_only"))
         .contains("on")) {
       throw refused(shown + " is read-only, probably a standby; promote it");
     }

@@ -70,7 +70,7 @@ final class RegionSetup {
       }
     }
     lock.transaction(
-        (connection, schema) -> {
+        (connection, _) -> {
           placement.create(connection);
           return placement;
         });

@@ -99,7 +99,7 @@ record TableCopy(Connection from, Connection to, String table) {
             .collect(Collectors.joining());
     String sql = "SELECT coalesce(max(1::bigint" + bytes + "), 1) FROM " + name();
     long largest = Long.parseLong(Sql.strings(from, sql).get(0));
-    return (int) Math.max(1, Math.min(BATCH_ROWS, BATCH_BYTES / largest));
+    return Math.clamp(BATCH_BYTES / largest, 1, BATCH_ROWS);
   }
 
   /**

@@ -17,7 +17,7 @@ final class UnlistedServers {
   static void add(DatabaseAddress first, int partition, String url) {
     Sql.transaction(
         first,
-        (connection, schema) -> {
+        (connection, _) -> {
           LeaseTable.createTable(
               connection,
               TABLE

@@ -26,9 +26,9 @@ final class SdkExport {
         AutoConfiguredOpenTelemetrySdk.builder()
             .disableShutdownHook() // the node ends before it
             .addPropertiesSupplier(() -> DEFAULTS)
-            .addPropertiesCustomizer(configured -> overrides)
+            .addPropertiesCustomizer(_ -> overrides)
             .addResourceCustomizer(
-                (resource, said) ->
+                (resource, _) ->
                     resource.toBuilder()
                         .put(AttributeKey.stringKey("service.instance.id"), node)
                         .build())

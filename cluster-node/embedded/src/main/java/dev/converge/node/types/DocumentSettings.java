@@ -161,7 +161,7 @@ public final class DocumentSettings {
      */
     public void start(PeerRequests peers, ReplicaState replicas, Executor executor) {
       store(storedIn(log)).toCompletableFuture().join();
-      peers.handle(NAME, request -> CompletableFuture.completedFuture(known.encode()));
+      peers.handle(NAME, _ -> CompletableFuture.completedFuture(known.encode()));
       Executor later = Scheduler.on(executor).delayed(PAUSE);
       // A node that has reached no peer also accepts writes, but may still join a cluster.
       learn(peers, () -> replicas.set() != null && replicas.refusesWrites() == null, later);
@@ -193,7 +193,7 @@ public final class DocumentSettings {
               .toArray(CompletableFuture<?>[]::new);
       CompletableFuture.allOf(answers)
           .whenCompleteAsync(
-              (done, error) -> {
+              (_, error) -> {
                 // Released versions refuse the request; only a missing answer is worth another try.
                 if (isLastRound
                     && !(error != null && Failures.cause(error) instanceof TimeoutException)) {

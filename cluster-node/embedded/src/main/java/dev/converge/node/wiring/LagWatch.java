@@ -68,7 +68,7 @@ final class LagWatch {
                 replicas ->
                     replicas
                         .majorityHolds(MAJORITY_TIMEOUT)
-                        .thenCompose(held -> replicas.catchUp(CATCH_UP_TIMEOUT))
+                        .thenCompose(_ -> replicas.catchUp(CATCH_UP_TIMEOUT))
                         .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new));
   }

@@ -351,7 +351,7 @@ public sealed class LocalPartitions implements Partitions permits WorkerPartitio
 
   /** Closes one of several partitions, and completes when it is open again. */
   public CompletionStage<Void> restart(int number) {
-    return withdraw(get(number), State.closed("it is restarting"), slot -> Duration.ZERO);
+    return withdraw(get(number), State.closed("it is restarting"), _ -> Duration.ZERO);
   }
 
   /** Returns whether a partition was closed and has not tried to open again yet. */

@@ -90,7 +90,7 @@ public interface NodeFeatures {
    */
   default BiPredicate<String, Long> beforePartitions(
       StorageWiring storage, TypeWiring types, NodeClock clock) throws StartupException {
-    return (key, position) -> true;
+    return (_, _) -> true;
   }
 
   default void startTimers(Partitions partitions, IndexService indexes) {}

@@ -27,7 +27,7 @@ final class SameSetTransport implements PeerTransport {
   // Guarded by this.
   private final Map<PartitionId, Partition> partitions = new HashMap<>();
   private final Set<String> peers = new HashSet<>();
-  private Consumer<String> listener = peer -> {};
+  private Consumer<String> listener = _ -> {};
 
   /** Wraps a transport; {@code replicaName} translates its names of peers for a partition. */
   SameSetTransport(PeerTransport transport, BiFunction<PartitionId, String, String> replicaName) {

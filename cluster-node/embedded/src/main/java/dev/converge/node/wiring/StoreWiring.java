@@ -115,7 +115,7 @@ final class StoreWiring {
               PartitionTransport transport =
                   Channels.store(replication.connections(), partition.id());
               partition.onClose(transport::close);
-              SameSetTransport sameSet = new SameSetTransport(transport, (id, replica) -> replica);
+              SameSetTransport sameSet = new SameSetTransport(transport, (_, replica) -> replica);
               sameSet.follow(partition);
               StoreMembers members = new StoreMembers(() -> List.of(partition));
               store.host(
@@ -146,7 +146,7 @@ final class StoreWiring {
                 .map(partition -> partition.replicas().status().toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
         .orTimeout(StartedParts.STEP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-        .handle((loaded, error) -> Math.max(config.peers().size() + 1, members.names().size()))
+        .handle((_, _) -> Math.max(config.peers().size() + 1, members.names().size()))
         .join();
   }
 }

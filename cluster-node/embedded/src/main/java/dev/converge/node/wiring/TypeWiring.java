@@ -103,7 +103,7 @@ public record TypeWiring(
       AccessSettings access = AccessSettings.from(setup.raw(), setup.config());
       return type -> access.ancestorsOf(type).contains(type);
     } catch (InvalidConfigException e) {
-      return type -> false; // startRules reports it if the node needs the rules
+      return _ -> false; // startRules reports it if the node needs the rules
     }
   }
 

@@ -86,7 +86,7 @@ final class WorkerPartitions extends LocalPartitions {
   @Override
   void opened(Partition host) {
     LOG.info("{}: {} is open", node, host.id());
-    leases.lost(host.id().number()).thenRun(() -> withdraw(host, LOST, slot -> LEASE_RETRY));
+    leases.lost(host.id().number()).thenRun(() -> withdraw(host, LOST, _ -> LEASE_RETRY));
   }
 
   @Override

@@ -39,7 +39,7 @@ public final class ApiSpec {
 
   /** Returns the operation of a route, such as {@code GET /v1/data/{key}}, if the file has it. */
   public static Optional<Operation> operation(String method, String pattern) {
-    return OPERATIONS.computeIfAbsent(List.of(method, pattern), route -> find(method, pattern));
+    return OPERATIONS.computeIfAbsent(List.of(method, pattern), _ -> find(method, pattern));
   }
 
   private static Optional<Operation> find(String method, String pattern) {

@@ -53,7 +53,7 @@ public record CallerShare(CallerLimits limits, String caller) {
     return switch (route.workload()) {
       case VITAL, OPERATOR -> handler.get();
       case METRICS ->
-          limits.turns().run(SCRAPE + caller, CallerScheduler.LARGE, null, handler, response -> 0);
+          limits.turns().run(SCRAPE + caller, CallerScheduler.LARGE, null, handler, _ -> 0);
       case SYNC -> decode(call.body(), MAX_WAIT, handler).thenCompose(Function.identity());
       case ENTITY_SCAN, STORE_SCAN, JOURNAL_SCAN ->
           inTurn(SCAN, CallerScheduler.LARGE, size, handler);
@@ -123,12 +123,12 @@ public record CallerShare(CallerLimits limits, String caller) {
 
   /** Reads the next page of a stream from the journal. */
   public <T> CompletionStage<T> scan(Supplier<CompletionStage<T>> task) {
-    return limits.turns().run(SCAN + caller, CallerScheduler.LARGE, null, task, page -> 0);
+    return limits.turns().run(SCAN + caller, CallerScheduler.LARGE, null, task, _ -> 0);
   }
 
   /** Starts a subscription, which may load an entity or list the keys of a prefix. */
   public <T> CompletionStage<T> subscribe(Supplier<CompletionStage<T>> task) {
-    return limits.turns().run(SUBSCRIBE + caller, CallerScheduler.LARGE / 2, null, task, done -> 0);
+    return limits.turns().run(SUBSCRIBE + caller, CallerScheduler.LARGE / 2, null, task, _ -> 0);
   }
 
   /** Returns the account of one response's or stream's unsent data. */

@@ -112,7 +112,7 @@ public final class EventStream {
 
   /** Streams every one of {@code events}. */
   public static HttpResponse each(Call call, Source<Supplier<Event>, NotUsed> events) {
-    return selected(call, events, event -> true);
+    return selected(call, events, _ -> true);
   }
 
   private static HttpResponse selected(

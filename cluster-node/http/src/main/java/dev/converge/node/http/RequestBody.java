@@ -66,7 +66,7 @@ public final class RequestBody {
 
   /** Discards the body; completes when it has been received or has timed out. */
   public CompletionStage<?> drop(HttpRequest request) {
-    return bytes(request, 0, size -> true).handle((none, error) -> true);
+    return bytes(request, 0, _ -> true).handle((_, _) -> true);
   }
 
   private CompletionStage<byte[]> bytes(HttpRequest request, long kept, LongPredicate reserve) {
@@ -77,7 +77,7 @@ public final class RequestBody {
     return request
         .content()
         .read(TIMEOUT, received::add)
-        .handle((done, error) -> received.result(error));
+        .handle((_, error) -> received.result(error));
   }
 
   /** The part of a body that has arrived; only its size once it is too large or has no room. */

@@ -64,7 +64,7 @@ public final class RequestSpans {
     telemetry
         .getPropagators()
         .getTextMapPropagator()
-        .inject(Context.current(), fields, (same, name, value) -> fields.put(name, value));
+        .inject(Context.current(), fields, (_, name, value) -> fields.put(name, value));
     return fields;
   }
 

@@ -117,7 +117,7 @@ public final class Router {
 
   /** Creates a table whose routes all run on this node. */
   public Router() {
-    this((route, at) -> route.handler());
+    this((route, _) -> route.handler());
   }
 
   public Router(Placement placement) {
@@ -130,7 +130,7 @@ public final class Router {
    * handler that takes them from elsewhere, or lists them, must call {@code ScopeCheck} itself.
    */
   public Router add(String method, String pattern, Access access, Handler handler) {
-    return add(method, pattern, access, call -> HostedAt.HERE, handler);
+    return add(method, pattern, access, _ -> HostedAt.HERE, handler);
   }
 
   /**
@@ -195,7 +195,7 @@ public final class Router {
     }
     if (method.equals("OPTIONS")) {
       HttpResponse response = Responses.noContent().addHeader(allow(others));
-      Handler handler = call -> CompletableFuture.completedFuture(response);
+      Handler handler = _ -> CompletableFuture.completedFuture(response);
       return new Match(new Route(method, pattern, Access.OPEN, handler, false), Map.of());
     }
     throw new Problem(

@@ -9,6 +9,6 @@ public final class StreamEnd {
 
   /** Runs {@code action}, which must not block, on the thread that ends the stream. */
   public static void then(CompletionStage<?> ended, Runnable action) {
-    ScalaStages.plain(ended).whenComplete((done, error) -> action.run());
+    ScalaStages.plain(ended).whenComplete((_, _) -> action.run());
   }
 }

@@ -42,7 +42,7 @@ final class CurrentIds implements Pager<String> {
         () -> {
           EntityType<?, ?, ?> type = types.getFirst();
           List<String> ids = entities.ids(type, "", after, PAGE);
-          after = ids.isEmpty() ? "" : ids.get(ids.size() - 1);
+          after = ids.isEmpty() ? "" : ids.getLast();
           if (ids.isEmpty()) {
             types.removeFirst();
           }

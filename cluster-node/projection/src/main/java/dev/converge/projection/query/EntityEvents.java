@@ -69,7 +69,7 @@ final class EntityEvents implements Pager<EventEnvelope> {
   @Override
   public CompletionStage<List<EventEnvelope>> next() {
     return more.thenCompose(
-        ready -> {
+        _ -> {
           // Before the read, so that no notification is missed.
           CompletionStage<Void> moved = feed.moved();
           int from = (int) Math.min(position, Integer.MAX_VALUE - PAGE);

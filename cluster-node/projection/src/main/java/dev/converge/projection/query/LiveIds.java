@@ -42,7 +42,7 @@ final class LiveIds implements Pager<String> {
   @Override
   public CompletionStage<List<String>> next() {
     return more.thenCompose(
-        ready -> {
+        _ -> {
           // Before the read, so that no notification is missed.
           CompletionStage<Void> moved = feed.moved();
           if (FirstStates.isCursor(cursor)) {
@@ -92,7 +92,7 @@ final class LiveIds implements Pager<String> {
       }
     }
     return CompletableFuture.allOf(ids.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> ids.stream().flatMap(id -> id.join().stream()).toList());
+        .thenApply(_ -> ids.stream().flatMap(id -> id.join().stream()).toList());
   }
 
   /** A history lists its events even if they cannot be folded. */
@@ -106,7 +106,7 @@ final class LiveIds implements Pager<String> {
             page ->
                 page.events().stream()
                     .filter(first -> page.from() == 0 && first.dot().equals(event.dot()))
-                    .map(first -> type.key(key.id()))
+                    .map(_ -> type.key(key.id()))
                     .findFirst());
   }
 

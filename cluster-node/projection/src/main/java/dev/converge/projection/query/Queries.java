@@ -242,7 +242,7 @@ final class Queries {
                     .thenApply(
                         node -> pages(open.apply(node.entities())).via(switchOf(node).<T>flow())))
         .mapError(CompletionException.class, Failures::cause)
-        .mapMaterializedValue(started -> NotUsed.getInstance());
+        .mapMaterializedValue(_ -> NotUsed.getInstance());
   }
 
   private static <T> Source<T, NotUsed> pages(Pager<T> pager) {
@@ -258,11 +258,11 @@ final class Queries {
   private synchronized SharedKillSwitch switchOf(EntitiesBinding.Node node) {
     return switches.computeIfAbsent(
         node,
-        missing -> {
+        _ -> {
           SharedKillSwitch streams = KillSwitches.shared("converge-node");
           node.terminated()
               .whenComplete(
-                  (done, error) ->
+                  (_, error) ->
                       streams.abort(
                           new IllegalStateException("the Converge node has stopped", error)));
           return streams;

@@ -87,7 +87,7 @@ final class SliceEvents<E> implements Pager<EventEnvelope<E>> {
   @Override
   public CompletionStage<List<EventEnvelope<E>>> next() {
     return more.thenCompose(
-        ready -> {
+        _ -> {
           // Both before the read, so that no notification and no event is missed.
           CompletionStage<Void> moved = feed.moved();
           CompletionStage<Boolean> isEndFinal =
@@ -122,7 +122,7 @@ final class SliceEvents<E> implements Pager<EventEnvelope<E>> {
                     new Result(empty, List.of(), read.blocked()));
               }
               return requireEvents()
-                  .thenCompose(intact -> control.newest())
+                  .thenCompose(_ -> control.newest())
                   .thenApply(
                       newest -> {
                         isUnchecked = false;
@@ -143,7 +143,7 @@ final class SliceEvents<E> implements Pager<EventEnvelope<E>> {
     for (String type : pages.types().keySet()) {
       intact =
           intact.thenCompose(
-              done -> control.requireEventsAfter(offset.completeUpTo(), type, pages::wants));
+              _ -> control.requireEventsAfter(offset.completeUpTo(), type, pages::wants));
     }
     return intact.exceptionallyCompose(
         error ->
@@ -202,7 +202,7 @@ final class SliceEvents<E> implements Pager<EventEnvelope<E>> {
 
   private static CompletionStage<Boolean> orRetry(CompletionStage<Void> moved) {
     return moved
-        .thenApply(done -> true)
+        .thenApply(_ -> true)
         .toCompletableFuture()
         .completeOnTimeout(false, RETRY_MILLIS, TimeUnit.MILLISECONDS);
   }

@@ -97,7 +97,7 @@ record SlicePages<E>(
     }
     return CompletableFuture.allOf(firsts.values().toArray(CompletableFuture<?>[]::new))
         .thenApply(
-            done -> {
+            _ -> {
               Map<String, OptionalInt> positions = new HashMap<>();
               firsts.forEach((key, first) -> positions.put(key, first.join()));
               return envelopes(read, positions, end, omitted, offsets);

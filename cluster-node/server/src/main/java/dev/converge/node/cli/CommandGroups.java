@@ -20,7 +20,7 @@ final class CommandGroups {
   static void install(CommandLine root, List<String> data) {
     Predicate<String> isForOperators =
         name -> !RUNNING.contains(name) && !data.contains(name) && !SHELL.contains(name);
-    root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, help -> "");
+    root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, _ -> "");
     root.getHelpSectionMap()
         .put(
             UsageMessageSpec.SECTION_KEY_COMMAND_LIST,

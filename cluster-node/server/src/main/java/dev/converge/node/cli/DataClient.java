@@ -134,13 +134,13 @@ final class DataClient {
   }
 
   Response get(RequestPath path) throws UnavailableException {
-    return send(path, node -> Map.of(), null, false, false);
+    return send(path, _ -> Map.of(), null, false, false);
   }
 
   /** Sends a write. It may reach several nodes, so the headers must have an idempotency key. */
   Response post(RequestPath path, Map<String, String> headers, JsonNode body)
       throws UnavailableException {
-    return send(path, node -> headers, body, false, false);
+    return send(path, _ -> headers, body, false, false);
   }
 
   /**

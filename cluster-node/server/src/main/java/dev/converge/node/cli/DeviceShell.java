@@ -151,7 +151,7 @@ final class DeviceShell {
       if (word.indexOf('=') > 0 || fields.isEmpty()) {
         fields.add(word);
       } else {
-        fields.set(fields.size() - 1, fields.get(fields.size() - 1) + " " + word);
+        fields.set(fields.size() - 1, fields.getLast() + " " + word);
       }
     }
     fields.remove("");

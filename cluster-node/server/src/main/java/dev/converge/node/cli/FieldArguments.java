@@ -77,7 +77,7 @@ final class FieldArguments {
       }
       parent = object;
     }
-    String name = names.get(names.size() - 1);
+    String name = names.getLast();
     if (parent.has(name)) {
       throw invalid(argument, "sets '" + name + "' again; for a list, write NAME:='[1, 2]'");
     }

@@ -85,7 +85,7 @@ final class FindCommand extends ListingCommand {
     long entries = result.path("count").asLong();
     long unreadable = result.path("unreadable").asLong();
     Output out = output();
-    out.line(render(Json.object().put("count", entries), json -> Long.toString(entries)));
+    out.line(render(Json.object().put("count", entries), _ -> Long.toString(entries)));
     out.flush();
     reportUnreadable(unreadable);
     return new Listed(entries, unreadable == 0);

@@ -45,7 +45,7 @@ final class ReadOnlyDataSource implements DataSource, AutoCloseable {
     }
     Connection kept = open;
     InvocationHandler allButClose =
-        (proxy, method, arguments) -> {
+        (_, method, arguments) -> {
           try {
             return method.getName().equals("close") ? null : method.invoke(kept, arguments);
           } catch (InvocationTargetException e) {

@@ -48,7 +48,7 @@ final class WarmUp {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     RestartingNode node = builder.readyAfter(ended).startRestarting();
     ended.completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS);
-    node.terminated().whenComplete((done, error) -> ended.complete(null));
+    node.terminated().whenComplete((_, _) -> ended.complete(null));
     LOG.info("{} is warming up for at most {} s", config.name(), limit.toSeconds());
     WarmUp warmUp = new WarmUp(node, ended);
     Daemon.thread("warm-up", () -> warmUp.run(config.dataDir().resolve("warm-up"))).start();

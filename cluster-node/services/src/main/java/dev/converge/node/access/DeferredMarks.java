@@ -37,7 +37,7 @@ final class DeferredMarks {
     for (Map.Entry<String, Set<String>> entity : changed.entrySet()) {
       for (String group : entity.getValue()) {
         entries
-            .computeIfAbsent(group, first -> new ConcurrentHashMap<>())
+            .computeIfAbsent(group, _ -> new ConcurrentHashMap<>())
             .put(entity.getKey(), step);
         size++;
       }

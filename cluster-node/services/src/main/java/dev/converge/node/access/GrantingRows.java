@@ -78,7 +78,7 @@ final class GrantingRows {
           new CompletableFuture<Boolean>()
               .completeOnTimeout(false, waitMillis, TimeUnit.MILLISECONDS);
     }
-    return nextReport.thenApply(isReported -> knownUpTo(held));
+    return nextReport.thenApply(_ -> knownUpTo(held));
   }
 
   private synchronized VersionVector knownUpTo(VersionVector held) {

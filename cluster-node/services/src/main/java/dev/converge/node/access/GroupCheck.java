@@ -40,8 +40,8 @@ public final class GroupCheck {
    */
   public <T> CompletionStage<T> confirm(User before, CompletionStage<T> read) {
     // A failure can describe a state too.
-    CompletionStage<Boolean> ended = read.handle((result, error) -> true);
-    return after(ended, (done, user) -> user.groups().containsAll(before.groups()))
+    CompletionStage<Boolean> ended = read.handle((_, _) -> true);
+    return after(ended, (_, user) -> user.groups().containsAll(before.groups()))
         .thenCompose(
             hasAll -> hasAll ? read : CompletableFuture.failedFuture(new AccessLostException()));
   }

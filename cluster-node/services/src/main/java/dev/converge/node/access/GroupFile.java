@@ -115,7 +115,7 @@ final class GroupFile implements AutoCloseable {
   private Progress progress;
   private VersionVector heldAtReplay = VersionVector.empty();
   private GroupStep marked = new GroupStep(true);
-  private BiConsumer<GroupStep, VersionVector> onStep = (step, upTo) -> {};
+  private BiConsumer<GroupStep, VersionVector> onStep = (_, _) -> {};
 
   /**
    * Opens or creates the file.
@@ -357,7 +357,7 @@ final class GroupFile implements AutoCloseable {
   void skipTo(VersionVector reached) throws SQLException {
     Progress before = progress;
     if (before.isMarked() && !before.upTo().covers(reached)) {
-      write(reached, before.buildAfter(), writes -> {});
+      write(reached, before.buildAfter(), _ -> {});
       return;
     }
     progress =
@@ -371,7 +371,7 @@ final class GroupFile implements AutoCloseable {
   }
 
   void saveProgress() throws SQLException {
-    write(progress.upTo(), progress.buildAfter(), writes -> {});
+    write(progress.upTo(), progress.buildAfter(), _ -> {});
   }
 
   /** Forgets the departures before a time, and most old steps. */

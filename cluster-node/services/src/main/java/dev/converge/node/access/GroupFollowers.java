@@ -155,7 +155,7 @@ final class GroupFollowers implements AutoCloseable {
         reads ->
             reads.links().isRewriting(groups) ? Optional.empty() : Optional.of(query.run(reads));
     return CompletableFuture.allOf()
-        .thenApply(now -> of(partition))
+        .thenApply(_ -> of(partition))
         .thenApplyAsync(follower -> follower.read(ifComplete), queries)
         .thenCompose(
             result -> {
@@ -170,7 +170,7 @@ final class GroupFollowers implements AutoCloseable {
               }
               return new CompletableFuture<Boolean>()
                   .completeOnTimeout(true, REWRITE_PAUSE_MILLIS, TimeUnit.MILLISECONDS)
-                  .thenCompose(later -> read(partition, query, deadline));
+                  .thenCompose(_ -> read(partition, query, deadline));
             });
   }
 

@@ -51,7 +51,7 @@ final class GroupLag {
         ? CompletableFuture.allOf()
         : reached
             .get()
-            .thenApply(done -> true)
+            .thenApply(_ -> true)
             .completeOnTimeout(false, limit.toNanos(), TimeUnit.NANOSECONDS)
             .thenAccept(
                 isReached -> {

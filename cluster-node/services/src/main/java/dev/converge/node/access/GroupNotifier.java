@@ -29,8 +29,8 @@ public final class GroupNotifier {
   private long requestedAt = System.nanoTime() - BETWEEN_POLLS_NANOS;
   private long grantsVersion;
   private long openings;
-  private volatile Consumer<GroupChanges> listener = changes -> {};
-  private volatile Consumer<GroupChanges> observer = changes -> {};
+  private volatile Consumer<GroupChanges> listener = _ -> {};
+  private volatile Consumer<GroupChanges> observer = _ -> {};
 
   /** Runs all that follows an update on {@code executor}, so that the next one does not wait. */
   GroupNotifier(Executor executor) {
@@ -55,7 +55,7 @@ public final class GroupNotifier {
   /** Returns the router of a partition's index. On a worker it gets only signals, and no keys. */
   public ChangeRouter router(int partition) {
     return routers.computeIfAbsent(
-        partition, first -> new ChangeRouter(1 + REMEMBERED / partitions, VersionVector.empty()));
+        partition, _ -> new ChangeRouter(1 + REMEMBERED / partitions, VersionVector.empty()));
   }
 
   /** Makes the indexes follow commits closely for a while, since somebody is about to wait. */

@@ -97,7 +97,7 @@ final class GroupReads {
     sql.query(
         "SELECT user_id, grp FROM granted WHERE source = ?",
         row -> {
-          grants.computeIfAbsent(row.getString(1), user -> new HashSet<>()).add(row.getString(2));
+          grants.computeIfAbsent(row.getString(1), _ -> new HashSet<>()).add(row.getString(2));
           return true;
         },
         source);
@@ -136,7 +136,7 @@ final class GroupReads {
   /** Lists the wanted entities that are in any of these groups. */
   KeyPage all(Set<String> groups, KeySelection want, String after, int limit) throws SQLException {
     List<String> found = new ArrayList<>();
-    visit(groups, want, after, limit, (key, group) -> found.add(key));
+    visit(groups, want, after, limit, (key, _) -> found.add(key));
     return KeyPage.first(found, after, limit);
   }
 

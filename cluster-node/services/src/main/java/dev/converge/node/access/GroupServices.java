@@ -117,12 +117,12 @@ final class GroupServices {
   /** Indexes the partitions that open on this worker, and registers the services. */
   void start(Partitions partitions) {
     partitions.onOpen(this::attach);
-    serve(CATCH_UP, (partition, log, none) -> catchUp(partition, log));
-    serve(VERSION, (partition, log, none) -> version(partition, log));
-    serve(HAS, (partition, log, stamp) -> has(partition, stamp));
-    serve(QUERY, (partition, log, query) -> query(partition, query).<Object>thenApply(it -> it));
-    serve(SORTED, (partition, log, query) -> query(partition, query));
-    serve(CHANGES, (partition, log, token) -> changes(log, token));
+    serve(CATCH_UP, (partition, log, _) -> catchUp(partition, log));
+    serve(VERSION, (partition, log, _) -> version(partition, log));
+    serve(HAS, (partition, _, stamp) -> has(partition, stamp));
+    serve(QUERY, (partition, _, query) -> query(partition, query).<Object>thenApply(it -> it));
+    serve(SORTED, (partition, _, query) -> query(partition, query));
+    serve(CHANGES, (_, log, token) -> changes(log, token));
   }
 
   private void attach(Partition partition) {
@@ -150,7 +150,7 @@ final class GroupServices {
           GroupFollower follower = followers.of(partition);
           CompletionStage<R> response = handler.handle(partition, log, request);
           return response
-              .handle((body, error) -> follower.isClosed())
+              .handle((_, _) -> follower.isClosed())
               .thenCompose(
                   isClosed ->
                       isClosed
@@ -168,7 +168,7 @@ final class GroupServices {
     UserGroups.requireContact(rules);
     GroupFollower follower = followers.of(partition);
     VersionVector held = follower.partition().database().held();
-    return follower.catchUpWithGrants().thenApply(upTo -> new Version(log.grantsVersion(), held));
+    return follower.catchUpWithGrants().thenApply(_ -> new Version(log.grantsVersion(), held));
   }
 
   private CompletionStage<Boolean> has(int partition, TimedPositions stamp) {
@@ -180,12 +180,12 @@ final class GroupServices {
     return followers
         .of(partition)
         .catchUpWithGrants()
-        .thenCompose(upTo -> followers.read(partition, query));
+        .thenCompose(_ -> followers.read(partition, query));
   }
 
   private CompletionStage<GroupLog.Page> changes(GroupLog log, GroupLog.Token token) {
     return log.next(token)
         .completeOnTimeout(false, SyncServices.POLL_WAIT.toMillis(), TimeUnit.MILLISECONDS)
-        .thenApplyAsync(changed -> log.after(token), executor);
+        .thenApplyAsync(_ -> log.after(token), executor);
   }
 }

@@ -38,7 +38,7 @@ final class LinkCache implements StateReader.Observer {
         Caffeine.newBuilder()
             .executor(Runnable::run)
             .maximumWeight(maxBytes)
-            .<String, Entry>weigher((key, entry) -> entry.bytes())
+            .<String, Entry>weigher((_, entry) -> entry.bytes())
             .build();
   }
 
@@ -61,7 +61,7 @@ final class LinkCache implements StateReader.Observer {
   CompletionStage<Link> get(String key, Function<ReadLevel, CompletionStage<Link>> read) {
     VersionVector rows = held.get();
     boolean isCurrent = reported.covers(rows);
-    Entry found = links.get(key, first -> new Entry(null));
+    Entry found = links.get(key, _ -> new Entry(null));
     if (isCurrent && found.link != null) {
       return CompletableFuture.completedFuture(found.link);
     }

@@ -27,7 +27,7 @@ final class LocalGroups implements GroupIndex {
       Caffeine.newBuilder()
           .executor(Runnable::run)
           .maximumWeight(CACHED_GROUPS)
-          .<String, Cached>weigher((user, cached) -> 2 + cached.grants().groups().size())
+          .<String, Cached>weigher((_, cached) -> 2 + cached.grants().groups().size())
           .build();
 
   LocalGroups(Partitions partitions, GroupFollowers followers, Executor executor) {
@@ -44,7 +44,7 @@ final class LocalGroups implements GroupIndex {
 
   @Override
   public CompletionStage<VersionVector> catchUp(int partition) {
-    return CompletableFuture.allOf().thenCompose(now -> followers.of(partition).catchUp());
+    return CompletableFuture.allOf().thenCompose(_ -> followers.of(partition).catchUp());
   }
 
   @Override
@@ -62,7 +62,7 @@ final class LocalGroups implements GroupIndex {
     }
     return CompletableFuture.allOf(caughtUp)
         .thenCompose(
-            done -> {
+            _ -> {
               long version = notifier.grantsVersion();
               Cached cached = cache.getIfPresent(user);
               return cached != null && cached.version() == version

@@ -56,6 +56,6 @@ final class LocalTrees implements TreeIndex {
         .of(partition)
         .catchUpWithGrants()
         .thenCompose(
-            upTo -> followers.read(partition, reads -> reads.hiddenGrants(user, deletedKey)));
+            _ -> followers.read(partition, reads -> reads.hiddenGrants(user, deletedKey)));
   }
 }

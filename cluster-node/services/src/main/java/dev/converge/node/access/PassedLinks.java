@@ -83,7 +83,7 @@ final class PassedLinks {
     Set<Link> links = new HashSet<>();
     for (List<LogRow> page = rows(key, first - 1);
         !page.isEmpty();
-        page = rows(key, page.get(page.size() - 1).position())) {
+        page = rows(key, page.getLast().position())) {
       List<LogRow> due =
           page.stream().takeWhile(row -> row.lsn() <= reached.get(row.origin())).toList();
       add(type, key, present, due, links);

@@ -40,7 +40,7 @@ final class RegionGroups implements GroupIndex {
           .executor(Runnable::run)
           .maximumWeight(CACHED_GROUPS)
           .<String, Cached>weigher(
-              (user, cached) -> 2 + 2 * cached.parts().size() + 2 * cached.all().groups().size())
+              (_, cached) -> 2 + 2 * cached.parts().size() + 2 * cached.all().groups().size())
           .build();
 
   RegionGroups(Region region, int partitionCount, Executor executor) {
@@ -161,7 +161,7 @@ final class RegionGroups implements GroupIndex {
     List<CompletableFuture<T>> each =
         stages.stream().map(CompletionStage::toCompletableFuture).toList();
     return CompletableFuture.allOf(each.toArray(CompletableFuture[]::new))
-        .thenApply(done -> each.stream().map(CompletableFuture::join).toList());
+        .thenApply(_ -> each.stream().map(CompletableFuture::join).toList());
   }
 
   @Override

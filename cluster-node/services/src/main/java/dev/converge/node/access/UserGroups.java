@@ -229,7 +229,7 @@ public final class UserGroups implements AutoCloseable {
           all.thenCombine(
               catchUp(number)
                   .thenCompose(
-                      upTo -> read(number, new GroupQuery.All(groups, want, start, limit))),
+                      _ -> read(number, new GroupQuery.All(groups, want, start, limit))),
               KeyPage::and);
     }
     return all.thenApply(found -> found.keys().stream().limit(limit).map(Keys::idOf).toList());
@@ -242,7 +242,7 @@ public final class UserGroups implements AutoCloseable {
     return scan.prefixes().stream()
         .flatMap(prefix -> layout.partitionsOf(prefix).stream())
         .distinct()
-        .map(number -> catchUp(number).thenCompose(upTo -> index.sorted(number, query)))
+        .map(number -> catchUp(number).thenCompose(_ -> index.sorted(number, query)))
         .reduce((some, more) -> some.thenCombine(more, (a, b) -> a.flatMap(it -> b.map(it::and))))
         .orElse(completedFuture(Optional.empty()));
   }
@@ -251,7 +251,7 @@ public final class UserGroups implements AutoCloseable {
   public CompletionStage<List<String>> children(GroupQuery.Children query) {
     int number = layout.partitionOf(Keys.idOf(query.parent()));
     return catchUp(number)
-        .thenCompose(upTo -> read(number, query))
+        .thenCompose(_ -> read(number, query))
         .thenApply(keys -> keys.stream().map(Keys::idOf).toList());
   }
 
@@ -262,7 +262,7 @@ public final class UserGroups implements AutoCloseable {
     for (int number : layout.partitionsOf("")) {
       all =
           all.thenCombine(
-              catchUp(number).thenCompose(upTo -> read(number, query)),
+              catchUp(number).thenCompose(_ -> read(number, query)),
               (some, more) -> Stream.concat(some.stream(), more.stream()).toList());
     }
     return all.thenApply(

@@ -158,7 +158,7 @@ public final class BackupRestorer {
 
           @Override
           public void part(Part part, byte[] page) throws IOException {
-            others.getOrDefault(part, omitted -> {}).add(page);
+            others.getOrDefault(part, _ -> {}).add(page);
           }
         });
     while (!underWay.isEmpty()) {
@@ -176,7 +176,7 @@ public final class BackupRestorer {
   public Report into(List<JournalDatabase> journals, @Nullable StoreDatabase store)
       throws IOException {
     return into(
-        backup.header().layout(), journals, new RestoredStore(1, whole -> store), null, Map.of());
+        backup.header().layout(), journals, new RestoredStore(1, _ -> store), null, Map.of());
   }
 
   private void begin(Split split, RestoredJournal journal) {

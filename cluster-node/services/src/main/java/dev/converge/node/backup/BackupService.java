@@ -119,7 +119,7 @@ final class BackupService {
 
   private long instanceOf(Partition partition) {
     return instances.computeIfAbsent(
-        partition.database(), first -> ThreadLocalRandom.current().nextLong());
+        partition.database(), _ -> ThreadLocalRandom.current().nextLong());
   }
 
   private CompletionStage<Optional<Opened>> open(Partition partition, long millis) {
@@ -135,7 +135,7 @@ final class BackupService {
                   millis > 0
                       ? partition.replicas().catchUpForBackup(Duration.ofMillis(millis))
                       : CompletableFuture.allOf();
-              return ready.thenCompose(done -> blocking(() -> opened(partition)));
+              return ready.thenCompose(_ -> blocking(() -> opened(partition)));
             });
   }
 

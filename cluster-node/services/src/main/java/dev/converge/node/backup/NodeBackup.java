@@ -124,7 +124,7 @@ public final class NodeBackup {
       throws IOException {
     String failure = null;
     try {
-      telemetry.filter(service -> isComplete).ifPresent(TelemetryService::catchUp);
+      telemetry.filter(_ -> isComplete).ifPresent(TelemetryService::catchUp);
     } catch (IllegalStateException e) {
       failure = e.getMessage();
     }

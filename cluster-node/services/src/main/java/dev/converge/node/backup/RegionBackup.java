@@ -34,7 +34,7 @@ public final class RegionBackup {
             .mapToObj(number -> RemoteSource.open(region, number, isComplete, limit))
             .toList();
     return CompletableFuture.allOf(sources.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> sources.stream().map(CompletableFuture::join).toList())
+        .thenApply(_ -> sources.stream().map(CompletableFuture::join).toList())
         .thenApply(all -> out -> backup.export(all, isComplete, out));
   }
 }

@@ -39,12 +39,12 @@ final class RestoredJournal {
         .forEach(
             saved ->
                 byEntity
-                    .computeIfAbsent(saved.persistenceId(), id -> new ArrayList<>())
+                    .computeIfAbsent(saved.persistenceId(), _ -> new ArrayList<>())
                     .add(saved));
     List<ExportedPage.Snapshot> snapshots = new ArrayList<>();
     for (List<ExportedPage.Snapshot> oldestFirst : byEntity.values()) {
       ExportedPage.Snapshot oldest = oldestFirst.get(0);
-      ExportedPage.Snapshot latest = oldestFirst.get(oldestFirst.size() - 1);
+      ExportedPage.Snapshot latest = oldestFirst.getLast();
       // The entity's rows begin in this page or later, so any earlier position is right.
       if (SnapshotHeader.read(oldest.bytes()).size() < SnapshotHeader.read(latest.bytes()).size()) {
         // Two checkpoints need two positions; the rows between them follow this gap.

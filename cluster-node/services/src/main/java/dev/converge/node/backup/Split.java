@@ -59,7 +59,7 @@ public record Split(PartitionLayout from, PartitionLayout to) {
     }
     List<ExportedPage> parts =
         partsOf(source).stream()
-            .map(part -> new ExportedPage(new ArrayList<>(), new ArrayList<>(), Map.of()))
+            .map(_ -> new ExportedPage(new ArrayList<>(), new ArrayList<>(), Map.of()))
             .toList();
     for (ExportedPage.Snapshot saved : page.snapshots()) {
       parts.get(indexOf(source, saved.persistenceId())).snapshots().add(saved);

@@ -73,7 +73,7 @@ public record SplitPreview(List<Share> partitions, List<Share> largestKeys) {
   /** Keeps the heaviest keys, by the frequent-items algorithm of Misra and Gries. */
   private static void prune(Map<String, Long> weights, int capacity) {
     long median = weights.values().stream().sorted().skip(capacity).findFirst().orElseThrow();
-    weights.replaceAll((key, weight) -> weight - median);
+    weights.replaceAll((_, weight) -> weight - median);
     weights.values().removeIf(weight -> weight <= 0);
   }
 

@@ -85,7 +85,7 @@ final class ConditionValues {
     later.add(
         () ->
             completedFuture(key)
-                .thenCompose(same -> states.at(key, at))
+                .thenCompose(_ -> states.at(key, at))
                 .thenApply(state -> state.map(it -> hashes(it, paths)).orElse(Map.of()))
                 .orTimeout(LIMIT_MILLIS, TimeUnit.MILLISECONDS)
                 .whenComplete(

@@ -62,7 +62,7 @@ public record KeySelection(SortedSet<String> keys, SortedSet<String> prefixes) {
     }
     Map<Integer, KeySelection> parts = new TreeMap<>();
     Function<Integer, KeySelection> empty =
-        number -> new KeySelection(new TreeSet<>(), new TreeSet<>());
+        _ -> new KeySelection(new TreeSet<>(), new TreeSet<>());
     for (String key : keys) {
       parts.computeIfAbsent(layout.partitionOf(Keys.idOf(key)), empty).keys().add(key);
     }

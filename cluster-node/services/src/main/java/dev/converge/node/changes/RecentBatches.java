@@ -20,7 +20,7 @@ final class RecentBatches {
 
   /** Adds a part to the batch that ends at a position. */
   void add(VersionVector end, String key) {
-    if (byEnd.computeIfAbsent(end, first -> new HashSet<>(4)).add(key) && ++parts > capacity) {
+    if (byEnd.computeIfAbsent(end, _ -> new HashSet<>(4)).add(key) && ++parts > capacity) {
       Iterator<Set<String>> eldest = byEnd.values().iterator();
       parts -= eldest.next().size();
       eldest.remove();

@@ -274,7 +274,7 @@ public final class RecentChanges implements RowListener {
   }
 
   private NavigableMap<Long, String> positions(ReplicaId origin) {
-    return byPosition.computeIfAbsent(origin, first -> new TreeMap<>());
+    return byPosition.computeIfAbsent(origin, _ -> new TreeMap<>());
   }
 
   private void dropEldest() {

@@ -39,14 +39,14 @@ final class Routes {
     for (Route route : routes) {
       var byPaths =
           byScope.computeIfAbsent(
-              new Scope(route.group(), route.prefix()), first -> new HashMap<>(2));
-      add(byPaths.computeIfAbsent(route.paths(), first -> new HashMap<>(2)), route.hash(), one);
+              new Scope(route.group(), route.prefix()), _ -> new HashMap<>(2));
+      add(byPaths.computeIfAbsent(route.paths(), _ -> new HashMap<>(2)), route.hash(), one);
       lengths.set(route.prefix().length());
     }
   }
 
   private static <K> void add(Map<K, Set<Subscription>> to, K name, Subscription one) {
-    to.computeIfAbsent(name, first -> new LinkedHashSet<>(2)).add(one);
+    to.computeIfAbsent(name, _ -> new LinkedHashSet<>(2)).add(one);
   }
 
   void remove(Subscription one) {
@@ -67,7 +67,7 @@ final class Routes {
 
   private static <K> void remove(Map<K, Set<Subscription>> from, K name, Subscription one) {
     from.computeIfPresent(
-        name, (same, those) -> those.remove(one) && those.isEmpty() ? null : those);
+        name, (_, those) -> those.remove(one) && those.isEmpty() ? null : those);
   }
 
   Set<Subscription> all() {

@@ -88,7 +88,7 @@ public final class Subscription {
    */
   public CompletableFuture<Optional<List<String>>> after(VersionVector cursor) {
     return hasConditions
-        ? router.decided().thenApply(done -> take(cursor))
+        ? router.decided().thenApply(_ -> take(cursor))
         : completedFuture(take(cursor));
   }
 

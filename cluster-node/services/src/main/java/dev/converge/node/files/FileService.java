@@ -216,7 +216,7 @@ public final class FileService implements AutoCloseable {
           if (actual >= 0) {
             return completedFuture(actual);
           }
-          return fetch(key, size).thenCompose(done -> require(key, caller));
+          return fetch(key, size).thenCompose(_ -> require(key, caller));
         });
   }
 

@@ -79,7 +79,7 @@ final class PeerFiles {
             return in.readNBytes(PIECE_BYTES);
           }
         });
-    answer(SHARDS, executor, request -> digests(store));
+    answer(SHARDS, executor, _ -> digests(store));
     answer(
         LIST,
         executor,
@@ -192,7 +192,7 @@ final class PeerFiles {
     BinaryReader in = reader(bytes);
     while (in.remaining() > 0) {
       FileKey key = FileKey.read(in);
-      page.computeIfAbsent(key.entity(), entity -> new LinkedHashSet<>()).add(key.hash());
+      page.computeIfAbsent(key.entity(), _ -> new LinkedHashSet<>()).add(key.hash());
     }
     return page;
   }

@@ -48,6 +48,6 @@ final class ReadAhead {
 
   private Request request(long offset) {
     return requests.computeIfAbsent(
-        offset, absent -> new Request(read.apply(offset).toCompletableFuture(), nanos.getAsLong()));
+        offset, _ -> new Request(read.apply(offset).toCompletableFuture(), nanos.getAsLong()));
   }
 }

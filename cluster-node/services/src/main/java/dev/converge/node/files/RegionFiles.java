@@ -94,13 +94,13 @@ final class RegionFiles {
     statistics.includeRegion(this::bytesElsewhere);
     OFFER.serve(
         region,
-        (call, key) -> {
+        (_, key) -> {
           onOffer.accept(key);
           return completedFuture(Empty.VALUE);
         });
-    ERASED.serve(region, (call, entity) -> completedFuture(isErased.test(entity)));
-    PEERS.serve(region, (call, none) -> completedFuture(questions.peers()));
-    RELAY.serve(region, (call, it) -> questions.ask(it.peer(), it.topic(), it.bytes(), it.limit()));
+    ERASED.serve(region, (_, entity) -> completedFuture(isErased.test(entity)));
+    PEERS.serve(region, (_, _) -> completedFuture(questions.peers()));
+    RELAY.serve(region, (_, it) -> questions.ask(it.peer(), it.topic(), it.bytes(), it.limit()));
   }
 
   private long bytesElsewhere() {
@@ -115,7 +115,7 @@ final class RegionFiles {
     OFFER
         .call(region, layout.partitionOf(key.entity().id()), key)
         .whenComplete(
-            (done, error) -> {
+            (_, error) -> {
               if (error != null) {
                 LOG.debug("Cannot pass on the offer of {}; its host will catch up", key, error);
               }

@@ -46,7 +46,7 @@ public final class RemoteFiles {
     for (String peer : new TreeSet<>(peers.reachable())) {
       for (FileKey key : list(peer, shard)) {
         if (!except.contains(key) && !isErased.test(key.entity())) {
-          holders.computeIfAbsent(key, first -> new ArrayList<>()).add(peer);
+          holders.computeIfAbsent(key, _ -> new ArrayList<>()).add(peer);
         }
       }
     }
@@ -93,7 +93,7 @@ public final class RemoteFiles {
         failures.add(peer + " (its copy is damaged)");
       } catch (CompletionException e) {
         boolean isDeleted =
-            !peers.has(peer, key, false).exceptionally(silent -> true).toCompletableFuture().join();
+            !peers.has(peer, key, false).exceptionally(_ -> true).toCompletableFuture().join();
         if (!isDeleted) {
           failures.add(peer + " (" + Failures.cause(e).getMessage() + ")");
         }

@@ -152,7 +152,7 @@ final class Replicator {
               .toCompletableFuture());
     }
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .handle((done, error) -> new Holders(new LinkedHashSet<>(having), new TreeSet<>(silent)));
+        .handle((_, _) -> new Holders(new LinkedHashSet<>(having), new TreeSet<>(silent)));
   }
 
   private boolean copyFromAny(FileKey key, long size, Holders holders) {

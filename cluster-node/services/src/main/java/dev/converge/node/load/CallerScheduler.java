@@ -85,7 +85,7 @@ public final class CallerScheduler {
       Supplier<CompletionStage<T>> task,
       ToLongFunction<T> cost) {
     CallerTaskQueue queue =
-        queues.get(caller, first -> new CallerTaskQueue(PROCESSORS, cheap::nanoTime, cheap::later));
+        queues.get(caller, _ -> new CallerTaskQueue(PROCESSORS, cheap::nanoTime, cheap::later));
     CompletableFuture<Boolean> turn = queue.request(minCost);
     if (turn.isDone() && !queue.isExpensive(minCost)) {
       return start(queue, queue.needsExactCost(), minCost, task, cost);
@@ -116,14 +116,14 @@ public final class CallerScheduler {
   }
 
   private static <T> CompletionStage<T> on(Executor executor, Supplier<CompletionStage<T>> step) {
-    return CompletableFuture.allOf().thenComposeAsync(now -> step.get(), executor);
+    return CompletableFuture.allOf().thenComposeAsync(_ -> step.get(), executor);
   }
 
   /** Works like {@link #run} for a task that does not wait, whose cost is its processor time. */
   public <T> CompletionStage<T> compute(
       String caller, long minCost, @Nullable Duration maxWait, Supplier<T> task) {
     return run(
-        caller, minCost, maxWait, () -> CompletableFuture.completedFuture(task.get()), result -> 0);
+        caller, minCost, maxWait, () -> CompletableFuture.completedFuture(task.get()), _ -> 0);
   }
 
   private static <T> CompletionStage<T> start(
@@ -135,7 +135,7 @@ public final class CallerScheduler {
     CompletableFuture<T> result = new CompletableFuture<>();
     long began = System.nanoTime();
     long before = isExact ? THREADS.getCurrentThreadCpuTime() : 0;
-    CompletableFuture<T> started = CompletableFuture.allOf().thenCompose(now -> task.get());
+    CompletableFuture<T> started = CompletableFuture.allOf().thenCompose(_ -> task.get());
     long elapsed = (System.nanoTime() - began) / NANOS_PER_BYTE;
     long spent =
         isExact

@@ -66,7 +66,7 @@ public final class RateLimit {
     long[] wait = {0};
     whole.compute(
         who,
-        (name, before) -> {
+        (_, before) -> {
           long fullAt = before == null ? now : before;
           wait[0] = rate.delay(fullAt, now);
           return wait[0] > 0 ? before : Long.valueOf(rate.charge(fullAt, 1, now));

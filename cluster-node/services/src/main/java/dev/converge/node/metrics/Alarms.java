@@ -182,7 +182,7 @@ public final class Alarms {
       if (kind != null) {
         boolean isHidden = !scopes.isAll() && note.contains(ReplicasStatus.UNRECOVERED);
         byKind
-            .computeIfAbsent(kind, it -> new LinkedHashSet<>())
+            .computeIfAbsent(kind, _ -> new LinkedHashSet<>())
             .add(isHidden ? ReplicasStatus.UNRECOVERED + "some entities" : note);
       }
     }

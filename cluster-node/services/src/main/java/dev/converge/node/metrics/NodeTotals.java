@@ -75,7 +75,7 @@ final class NodeTotals {
         (id, sample) -> {
           for (PeerStatus peer : sample.peers().values()) {
             links
-                .computeIfAbsent(id.nodeName(peer.name()), node -> new ArrayList<>())
+                .computeIfAbsent(id.nodeName(peer.name()), _ -> new ArrayList<>())
                 .add(new PeerTotals.Link(id, sample.self(), sample.held(), peer));
           }
         });

@@ -27,7 +27,7 @@ record PartitionReport(
         .toCompletableFuture()
         .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
         .handle(
-            (status, error) -> new PartitionReport(sample, Optional.ofNullable(status), problem));
+            (status, _) -> new PartitionReport(sample, Optional.ofNullable(status), problem));
   }
 
   PartitionStatus status(PartitionId id) {

@@ -74,8 +74,8 @@ public final class RegionStates {
     this.health = health;
     FactsSampler facts = new FactsSampler(config, hasHttp, partitions, cluster, health, storeKeys);
     region.publish(WorkerFacts.NAME, () -> facts.sample().write());
-    SERVICE.serve(region, (call, none) -> report(call));
-    partitions.onOpen(partition -> openings.incrementAndGet());
+    SERVICE.serve(region, (call, _) -> report(call));
+    partitions.onOpen(_ -> openings.incrementAndGet());
   }
 
   private CompletionStage<PartitionReport> report(Region.Request request) {
@@ -109,7 +109,7 @@ public final class RegionStates {
     List<CompletableFuture<Part>> parts =
         view.partitions().stream().map(placement -> ask(placement, limit)).toList();
     return CompletableFuture.allOf(parts.toArray(new CompletableFuture<?>[0]))
-        .thenApply(done -> state(view, parts.stream().map(CompletableFuture::join).toList()));
+        .thenApply(_ -> state(view, parts.stream().map(CompletableFuture::join).toList()));
   }
 
   private CompletableFuture<Part> ask(RegionView.Placement placement, Duration limit) {

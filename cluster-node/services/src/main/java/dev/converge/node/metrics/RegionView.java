@@ -88,7 +88,7 @@ public record RegionView(
             number,
             Optional.of(host.state().name()),
             progress,
-            progress.flatMap(reported -> host.problem(number)));
+            progress.flatMap(_ -> host.problem(number)));
       }
     }
     String problem =

@@ -151,7 +151,7 @@ public final class SyncMetrics {
         registry,
         "converge_sync_devices_online",
         "Online devices connected to this node.",
-        one -> 1,
+        _ -> 1,
         Double::sum);
     byTenant(
         registry,

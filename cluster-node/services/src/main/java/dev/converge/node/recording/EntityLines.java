@@ -78,7 +78,7 @@ sealed class EntityLines permits RegionEntityLines {
               .get();
       events(journal, key, now.version(), out);
       if (!checkpoints.isEmpty()) {
-        last.put("checkpoint", checkpoints.get(checkpoints.size() - 1).bytes());
+        last.put("checkpoint", checkpoints.getLast().bytes());
       }
       last.put("version", SessionToken.of(now.version()).text())
           .set("state", GuardedType.of(type).state(now.state()));

@@ -115,7 +115,7 @@ final class EntityReplay<C, E, S> {
       if (event.replica().equals(gateway)) {
         own.put(event.time(), i);
         if (request != null) {
-          byRequest.computeIfAbsent(request.request(), first -> new ArrayList<>()).add(event);
+          byRequest.computeIfAbsent(request.request(), _ -> new ArrayList<>()).add(event);
         }
       }
     }

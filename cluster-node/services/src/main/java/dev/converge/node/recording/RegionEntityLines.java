@@ -38,7 +38,7 @@ final class RegionEntityLines extends EntityLines {
     super(partitions, types, /* namesReplicas= */ true);
     this.region = region;
     this.layout = partitions.layout();
-    ENTITY.serve(region, (call, key) -> serve(key));
+    ENTITY.serve(region, (_, key) -> serve(key));
   }
 
   @Override

@@ -131,7 +131,7 @@ public final class TrafficReplay {
         findings.skip("rejected by the gateway (" + write.verdict().rule() + ")", 1);
       } else {
         writes
-            .computeIfAbsent(write.key(), key -> new LinkedHashMap<>())
+            .computeIfAbsent(write.key(), _ -> new LinkedHashMap<>())
             .putIfAbsent(write.request(), whole(write));
       }
     }
@@ -139,7 +139,7 @@ public final class TrafficReplay {
 
   private void append(Frame.Piece piece) {
     ByteArrayOutputStream command =
-        large.computeIfAbsent(piece.sum(), sum -> new ByteArrayOutputStream());
+        large.computeIfAbsent(piece.sum(), _ -> new ByteArrayOutputStream());
     byte[] bytes = Base64.getDecoder().decode(piece.bytes());
     int known = command.size() - piece.at();
     if (known >= 0 && known < bytes.length) {

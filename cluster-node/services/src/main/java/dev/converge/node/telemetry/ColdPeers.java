@@ -52,7 +52,7 @@ final class ColdPeers {
   ColdPeers(PeerQuestions questions, TelemetryTiers tiers) {
     this.questions = questions;
     this.tiers = tiers;
-    answer(MANIFEST, (cold, request) -> cold.manifest().encode());
+    answer(MANIFEST, (cold, _) -> cold.manifest().encode());
     answer(
         READ,
         (cold, request) -> cold.read(request.readString(), request.readNatural(), PIECE_BYTES));

@@ -97,7 +97,7 @@ public final class TelemetryService implements AutoCloseable {
                   cold.lock(partition.id()));
             });
         long pause =
-            Math.max(SHORTEST_PAUSE, Math.min(LONGEST_PAUSE, config.hot().toMillis() / 10));
+            Math.clamp(config.hot().toMillis() / 10, SHORTEST_PAUSE, LONGEST_PAUSE);
         service.worker.repeat(
             Duration.ofMillis(SHORTEST_PAUSE + pause),
             Duration.ofMillis(pause),

@@ -167,7 +167,7 @@ final class CycleRepair {
           rows.add(new Row(event.record().time(), row.origin(), row.lsn()));
         }
       }
-      page = partition.database().entityRows(key, page.get(page.size() - 1).position(), PAGE);
+      page = partition.database().entityRows(key, page.getLast().position(), PAGE);
     }
     rows.sort(Comparator.comparing(Row::time).thenComparing(Row::origin));
     return rows;
@@ -232,7 +232,7 @@ final class CycleRepair {
   private Optional<EntityAnswer<?>> read(String key) {
     return reads.computeIfAbsent(
         key,
-        first ->
+        _ ->
             partition.database().isErased(key)
                 ? Optional.empty()
                 : Optional.of(

@@ -202,7 +202,7 @@ record Firing<C, E, S>(EntityType<C, E, S> type, EntityTimer<C, S> timer, IndexD
                       : firing.fire(item).thenApply(result -> count + add(result, results)));
     }
     return fired.thenApply(
-        count ->
+        _ ->
             new Attempt(
                 results, results.size() < items.size() ? items.get(results.size()).due() : null));
   }

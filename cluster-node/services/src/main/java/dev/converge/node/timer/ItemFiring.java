@@ -49,7 +49,7 @@ record ItemFiring<C, E, S>(
       return completedFuture(Result.of(Outcome.WAITING, item, new IllegalStateException(why)));
     }
     return completedFuture(item)
-        .thenCompose(due -> run(item, 1, present -> true))
+        .thenCompose(_ -> run(item, 1, _ -> true))
         .thenCompose(
             first ->
                 first.outcome() == Outcome.DUPLICATE ? repeat(item, first) : completedFuture(first))
@@ -63,7 +63,7 @@ record ItemFiring<C, E, S>(
     Predicate<EntityAnswer<S>> endsDueTime =
         at -> repeats.endsDueTime(item, at.state(), self, at.version(), time, now);
     long events = CausalContext.of(read.version()).size();
-    return ref.history((int) Math.min(Integer.MAX_VALUE, Math.max(0, events - 1)), 1)
+    return ref.history(Math.clamp(events - 1, 0, Integer.MAX_VALUE), 1)
         .thenCompose(
             last -> {
               boolean sawAll =
@@ -101,8 +101,8 @@ record ItemFiring<C, E, S>(
   /** Asks without an effect: the entity tests a condition only for a request that it lacks. */
   private CompletionStage<Boolean> hasFired(TimerItem<Instant> item, long round) {
     RunOptions options = RunOptions.LOCAL.withRequest(item.request(round));
-    return ref.runIf(present -> false, timer.commandOf(item), options)
-        .thenApply(known -> true)
+    return ref.runIf(_ -> false, timer.commandOf(item), options)
+        .thenApply(_ -> true)
         .exceptionallyCompose(
             error ->
                 Failures.cause(error) instanceof PreconditionFailedException

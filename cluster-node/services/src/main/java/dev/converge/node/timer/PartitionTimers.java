@@ -133,7 +133,7 @@ final class PartitionTimers {
         .replicas()
         .catchUp(CATCH_UP)
         .whenCompleteAsync(
-            (done, error) -> {
+            (_, error) -> {
               isCatchingUp = false;
               isCaughtUp = error == null;
             },

@@ -226,7 +226,7 @@ public final class Timers implements AutoCloseable {
     }
     CompletableFuture.allOf(reads.toArray(new CompletableFuture<?>[0]))
         .whenCompleteAsync(
-            (done, error) -> {
+            (_, error) -> {
               from.isReading = false;
               from.lacksIndex = error != null || !reads.stream().allMatch(CompletableFuture::join);
               if (open.get(number) == from) {
@@ -282,9 +282,9 @@ public final class Timers implements AutoCloseable {
         .of(due)
         .attempt(in, due, now)
         .thenComposeAsync(attempt -> settle(due, attempt), thread)
-        .whenComplete((done, error) -> hold.get().close())
+        .whenComplete((_, _) -> hold.get().close())
         .whenCompleteAsync(
-            (done, error) -> {
+            (_, error) -> {
               queue.finished(due);
               if (error != null) {
                 log.indexFailed(due.type(), due.timer(), Failures.cause(error), thread.millis());

@@ -71,7 +71,7 @@ final class WriteWatch {
     partition.database().addRowListener(watch::committed);
     partition
         .link()
-        .onAsk(STATE, (from, body) -> CompletableFuture.completedFuture(watch.encode()));
+        .onAsk(STATE, (_, _) -> CompletableFuture.completedFuture(watch.encode()));
     partition.onClose(watch::close);
     return watch;
   }
@@ -130,7 +130,7 @@ final class WriteWatch {
         .link()
         .ask(peer, STATE, new byte[0], TIMEOUT)
         .thenAccept(this::inherited)
-        .whenComplete((done, error) -> asked());
+        .whenComplete((_, _) -> asked());
   }
 
   private synchronized void inherited(byte[] theirs) {

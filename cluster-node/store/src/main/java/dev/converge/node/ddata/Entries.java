@@ -29,7 +29,7 @@ record Entries<K, X>(
   static <K, X> Entries<K, X> none() {
     return of(
         null,
-        key -> {
+        _ -> {
           throw new IllegalStateException("nothing is stored");
         });
   }

@@ -36,7 +36,7 @@ public final class GSet<A> extends View<CausalGSet<Element>> {
   }
 
   static <A> GSet<A> of(CausalGSet<Element> stored, ValueCodec codec) {
-    return new GSet<>(stored, Entries.of(Names.ofSet(stored.elements(), codec), element -> true));
+    return new GSet<>(stored, Entries.of(Names.ofSet(stored.elements(), codec), _ -> true));
   }
 
   /** Returns the elements, unmodifiable and in unspecified order. */

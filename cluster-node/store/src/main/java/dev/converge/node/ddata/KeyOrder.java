@@ -27,7 +27,7 @@ final class KeyOrder {
    * @param blocks whether requests of the other kind wait until it has {@link #finished}
    */
   void submit(String key, boolean isWrite, boolean blocks, Runnable start) {
-    Lane lane = lanes.computeIfAbsent(key, first -> new Lane());
+    Lane lane = lanes.computeIfAbsent(key, _ -> new Lane());
     lane.waiting.add(new Request(isWrite, blocks, start));
     advance(key, lane);
   }

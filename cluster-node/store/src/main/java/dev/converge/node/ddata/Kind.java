@@ -8,9 +8,9 @@ import java.util.function.BiFunction;
 
 /** A type of the store, and the view that shows its values. */
 record Kind<V extends CausalCrdt<V>>(StoreType<V> type, BiFunction<V, ValueCodec, View<V>> view) {
-  static final Kind<?> GCOUNTER = new Kind<>(StoreType.GCOUNTER, (it, codec) -> GCounter.of(it));
-  static final Kind<?> PNCOUNTER = new Kind<>(StoreType.PNCOUNTER, (it, codec) -> PNCounter.of(it));
-  static final Kind<?> FLAG = new Kind<>(StoreType.EWFLAG, (it, codec) -> Flag.of(it));
+  static final Kind<?> GCOUNTER = new Kind<>(StoreType.GCOUNTER, (it, _) -> GCounter.of(it));
+  static final Kind<?> PNCOUNTER = new Kind<>(StoreType.PNCOUNTER, (it, _) -> PNCounter.of(it));
+  static final Kind<?> FLAG = new Kind<>(StoreType.EWFLAG, (it, _) -> Flag.of(it));
   static final Kind<?> GSET = new Kind<>(StoreType.GSET, GSet::of);
   static final Kind<?> ORSET = new Kind<>(StoreType.ORSET, ORSet::of);
   static final Kind<?> LWWREGISTER = new Kind<>(StoreType.LWWREGISTER, LWWRegister::of);

@@ -69,7 +69,7 @@ final class Names<N extends Comparable<N>> {
     Map<Object, List<N>> all = new LinkedHashMap<>();
     readEach(
         new TreeSet<>(stored),
-        name -> all.computeIfAbsent(decode.apply(name), first -> new ArrayList<>(1)).add(name));
+        name -> all.computeIfAbsent(decode.apply(name), _ -> new ArrayList<>(1)).add(name));
     decoded = all;
     return all;
   }

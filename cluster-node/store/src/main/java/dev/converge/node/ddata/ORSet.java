@@ -35,7 +35,7 @@ public final class ORSet<A> extends View<dev.converge.crdt.ORSet<Element>> {
   }
 
   static <A> ORSet<A> of(dev.converge.crdt.ORSet<Element> stored, ValueCodec codec) {
-    return new ORSet<>(stored, Entries.of(Names.ofSet(stored.elements(), codec), element -> true));
+    return new ORSet<>(stored, Entries.of(Names.ofSet(stored.elements(), codec), _ -> true));
   }
 
   /** Returns the elements, unmodifiable and in unspecified order. */

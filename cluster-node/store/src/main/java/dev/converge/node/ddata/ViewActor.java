@@ -174,7 +174,7 @@ final class ViewActor {
         update.key(),
         true,
         level,
-        (same, replyTo) ->
+        (_, replyTo) ->
             to.update(update, Objects.requireNonNull(existence.get()), level, replyTo),
         respond(level, update.replyTo(), outcome -> to.updated(outcome, isMet)));
   }
@@ -254,7 +254,7 @@ final class ViewActor {
       to.warn(failure); // the subscription still starts once there is a node
     }
     unsubscribe(subscriber, request.key());
-    var children = subscribers.computeIfAbsent(subscriber, first -> new HashMap<>());
+    var children = subscribers.computeIfAbsent(subscriber, _ -> new HashMap<>());
     // A change takes its place behind the response to the update that caused it.
     ActorRef<Object> child =
         ReplicatorSupport.spawnSubscriber(

@@ -53,11 +53,11 @@ final class ReplicatorActor {
         context -> {
           ReplicatorActor actor = new ReplicatorActor(context, store);
           return Behaviors.receive(
-              (same, command) -> {
+              (_, command) -> {
                 actor.onCommand(command);
                 return Behaviors.same();
               },
-              (same, signal) -> {
+              (_, signal) -> {
                 if (signal instanceof Terminated stopped) {
                   close(actor.subscribers.remove(stopped.getRef()));
                 } else if (signal instanceof PostStop) {
@@ -94,7 +94,7 @@ final class ReplicatorActor {
     unsubscribe(request.subscriber(), request.key());
     Follower<V> follower = new Follower<>(request.key(), request.subscriber());
     subscribers
-        .computeIfAbsent(request.subscriber(), first -> new HashMap<>())
+        .computeIfAbsent(request.subscriber(), _ -> new HashMap<>())
         .put(request.key(), follower);
     context.watch(request.subscriber());
     follower.open();
@@ -160,7 +160,7 @@ final class ReplicatorActor {
       var system = context.getSystem();
       Failures.attempt(this::subscribe)
           .whenComplete(
-              (ended, error) -> {
+              (_, _) -> {
                 if (!isClosed) {
                   system
                       .scheduler()

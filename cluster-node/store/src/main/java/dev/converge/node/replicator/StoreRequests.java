@@ -83,7 +83,7 @@ final class StoreRequests {
             store
                 .get()
                 .update(key, marking(key, update.modify()), levelOf(update.writeConsistency())),
-        (value, error) ->
+        (_, error) ->
             update.replyTo().tell(error == null ? new UpdateSuccess<>(key) : failed(key, error)));
   }
 
@@ -126,7 +126,7 @@ final class StoreRequests {
         key,
         delete.consistency(),
         () -> store.get().delete(key.name(), levelOf(delete.consistency())),
-        (existed, error) -> {
+        (_, error) -> {
           if (error == null) {
             delete.replyTo().tell(new DeleteSuccess<>(key));
           } else if (isStoredLocally(error)) {
@@ -143,7 +143,7 @@ final class StoreRequests {
     Supplier<CompletionStage<Optional<V>>> read =
         () -> store.get().get(key, levelOf(get.consistency()));
     run(
-        earlier == null ? read : () -> earlier.thenCompose(written -> read.get()),
+        earlier == null ? read : () -> earlier.thenCompose(_ -> read.get()),
         (value, error) -> {
           if (error != null) {
             get.replyTo().tell(new GetFailure<>(key, error));

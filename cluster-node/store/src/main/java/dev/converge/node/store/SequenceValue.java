@@ -156,7 +156,7 @@ public static <V> V markedIf(boolean isDeletion, V delta) {
     DotFun<SequencePart<S>> store = causal.store();
     TreeMap<Dot, List<Map.Entry<Dot, SequencePart<S>>>> parts = new TreeMap<>();
     for (Map.Entry<Dot, SequencePart<S>> e : store) {
-      parts.computeIfAbsent(e.getValue().generation(e.getKey()), root -> new ArrayList<>()).add(e);
+      parts.computeIfAbsent(e.getValue().generation(e.getKey()), _ -> new ArrayList<>()).add(e);
     }
     List<Generation<S>> generations = new ArrayList<>(1);
     Map<Dot, SequencePart.Memory<S>> latest = new HashMap<>(2);

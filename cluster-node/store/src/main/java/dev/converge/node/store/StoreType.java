@@ -84,7 +84,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
       of(ORSet.<Element>type(), v -> JsonMapping.sorted(v.elements()), JsonMapping::elements)
           .keyedBy(Element.class)
           .with("add", f -> element(f, (v, w, e) -> v.add(w.replica(), e)))
-          .with("remove", f -> element(f, (v, w, e) -> v.remove(e)));
+          .with("remove", f -> element(f, (v, _, e) -> v.remove(e)));
 
   /** A remove-wins set, in which a removal wins over a concurrent add. */
   public static final StoreType<RWSet<Element>> RWSET =
@@ -126,15 +126,15 @@ public final class StoreType<V extends CausalCrdt<V>> {
   /** A flag in which enabling wins over concurrent disabling. */
   public static final StoreType<EnableWinsFlag> EWFLAG =
       of(EnableWinsFlag.type(), v -> JsonMapping.flag(v.isEnabled()), Schemas::flag)
-          .with("enable", f -> (v, w) -> v.enable(w.replica()))
-          .with("disable", f -> (v, w) -> v.disable());
+          .with("enable", _ -> (v, w) -> v.enable(w.replica()))
+          .with("disable", _ -> (v, _) -> v.disable());
 
   /** A flag in which disabling wins over concurrent enabling. */
   public static final StoreType<DisableWinsFlag> DWFLAG =
       of(DisableWinsFlag.type(), v -> JsonMapping.flag(v.isEnabled()), Schemas::flag)
           .holding(Boolean.class)
-          .with("enable", f -> (v, w) -> v.enable(w.replica()))
-          .with("disable", f -> (v, w) -> v.disable(w.replica()));
+          .with("enable", _ -> (v, w) -> v.enable(w.replica()))
+          .with("disable", _ -> (v, w) -> v.disable(w.replica()));
 
   /** A map of JSON values, in which the last writer wins for each entry. */
   public static final StoreType<LWWMap<String, JsonValue>> LWWMAP =
@@ -142,7 +142,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
           .keyedBy(String.class)
           .holding(JsonValue.class)
           .with("put", StoreType::put)
-          .with("remove", f -> field(f, (v, w, name) -> v.remove(name)));
+          .with("remove", f -> field(f, (v, _, name) -> v.remove(name)));
 
   /** An observed-remove map whose values can have any {@linkplain #isNestable nestable} type. */
   public static final StoreType<ORMap<String, Variant>> ORMAP =
@@ -152,7 +152,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
               () -> Schemas.map(Schemas.any()))
           .keyedBy(String.class)
           .with("update", NestedValues::update)
-          .with("remove", f -> field(f, (v, w, name) -> v.remove(name)));
+          .with("remove", f -> field(f, (v, _, name) -> v.remove(name)));
 
   /** A counter that never falls below 0, because each node can only spend its own rights. */
   public static final StoreType<BoundedCounterValue> BOUNDEDCOUNTER =

@@ -35,7 +35,7 @@ final class ChildContext implements NodeContext {
   }
 
   ChildContext(ChildSettings settings) {
-    this(settings, new Shared(), (ordinal, name) -> {});
+    this(settings, new Shared(), (_, _) -> {});
     shared.clockOffset.set(settings.clockOffsetMillis());
   }
 

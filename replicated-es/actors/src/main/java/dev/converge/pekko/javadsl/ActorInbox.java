@@ -70,7 +70,7 @@ final class ActorInbox {
       commands.put(number, command);
     }
     // A stalled actor must not collect the commands that have timed out.
-    command.response.whenComplete((answer, error) -> withdraw(number));
+    command.response.whenComplete((_, _) -> withdraw(number));
     wake();
   }
 

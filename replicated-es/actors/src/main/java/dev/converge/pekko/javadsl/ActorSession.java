@@ -126,7 +126,7 @@ final class ActorSession implements ActorLink.Actor {
                 return Behaviors.receive(Object.class)
                     .onSignal(
                         Terminated.class,
-                        signal -> {
+                        _ -> {
                           Objects.requireNonNull(KEPT.remove(actor)).close();
                           return Behaviors.stopped();
                         })
@@ -230,7 +230,7 @@ final class ActorSession implements ActorLink.Actor {
   static Request requestFor(ActorSystem<?> system, PersistenceId id, Object message) {
     Request request = new Request(message, true);
     request.response.whenComplete(
-        (answer, error) -> {
+        (_, error) -> {
           if (error != null) {
             FailureReports.report(system, new CommandFailed(id, message, request.failure(error)));
           }
@@ -300,7 +300,7 @@ final class ActorSession implements ActorLink.Actor {
     return EntitiesExtension.get(system)
         .entities()
         .thenApply(it -> !(entityIn(it) instanceof ActorLink.Source))
-        .exceptionally(noNode -> false)
+        .exceptionally(_ -> false)
         .toCompletableFuture()
         .getNow(false);
   }

@@ -133,7 +133,7 @@ final class ActorType
   public ActorLink.Actor spawn(ActorSystem<?> system, String id, ActorLink link) {
     EntitiesExtension.get(system).lateMessages.watch(system);
     ActorSession session = new ActorSession(system, this, id, link);
-    system.systemActorOf(behavior(context -> session), actorName(name), Props.empty());
+    system.systemActorOf(behavior(_ -> session), actorName(name), Props.empty());
     return session;
   }
 

@@ -314,7 +314,7 @@ final class BehaviorActor extends ExtensibleBehavior<Object> {
     }
     session.followsEvents = user.signals.mayHandle(EventApplied.class);
     Behavior<Object> running =
-        Behaviors.setup(same -> new BehaviorActor(context, session, factory, user));
+        Behaviors.setup(_ -> new BehaviorActor(context, session, factory, user));
     return user.behavior
         .onPersistFailure
         .<Behavior<Object>>map(

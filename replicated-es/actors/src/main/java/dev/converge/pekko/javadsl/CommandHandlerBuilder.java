@@ -20,7 +20,7 @@ public final class CommandHandlerBuilder<C, E, S> {
 
   /** Begins the cases for all states. */
   public CommandHandlerBuilderByState<C, E, S, S> forAnyState() {
-    return forState(state -> true);
+    return forState(_ -> true);
   }
 
   /** Begins the cases for the null state; see {@link ReplicatedEventSourcing#nullableActorType}. */
@@ -48,7 +48,7 @@ public final class CommandHandlerBuilder<C, E, S> {
 
   /** Begins the cases for the states of a class. */
   public <T extends S> CommandHandlerBuilderByState<C, E, T, S> forStateType(Class<T> type) {
-    return forState(type, state -> true);
+    return forState(type, _ -> true);
   }
 
   private <T extends S> CommandHandlerBuilderByState<C, E, T, S> add(
@@ -60,7 +60,7 @@ public final class CommandHandlerBuilder<C, E, S> {
   /** Returns the handler of all groups. It rejects a command that matches no case. */
   public CommandHandler<C, E, S> build() {
     CommandHandlerBuilderByState<C, E, S, S> all =
-        new CommandHandlerBuilderByState<>(state -> true);
+        new CommandHandlerBuilderByState<>(_ -> true);
     groups.forEach(all::orElse);
     return all.build();
   }

@@ -40,7 +40,7 @@ public final class CommandHandlerBuilderByState<C, E, T extends S, S> {
   /** Handles the commands that meet a condition, without the state. */
   public CommandHandlerBuilderByState<C, E, T, S> onCommand(
       Predicate<C> condition, Function<C, Effect<E, S>> handler) {
-    return onCommand(condition, (state, command) -> handler.apply(command));
+    return onCommand(condition, (_, command) -> handler.apply(command));
   }
 
   /** Handles the commands of a class. */
@@ -53,28 +53,28 @@ public final class CommandHandlerBuilderByState<C, E, T extends S, S> {
   /** Handles the commands of a class, without the state. */
   public <X extends C> CommandHandlerBuilderByState<C, E, T, S> onCommand(
       Class<X> type, Function<X, Effect<E, S>> handler) {
-    return onCommand(type, (state, command) -> handler.apply(command));
+    return onCommand(type, (_, command) -> handler.apply(command));
   }
 
   /** Handles the commands of a class, without the state and the command. */
   public <X extends C> CommandHandlerBuilderByState<C, E, T, S> onCommand(
       Class<X> type, Supplier<Effect<E, S>> handler) {
-    return onCommand(type, (state, command) -> handler.get());
+    return onCommand(type, (_, _) -> handler.get());
   }
 
   /** Handles all remaining commands, and builds the handler. */
   public CommandHandler<C, E, S> onAnyCommand(BiFunction<T, C, Effect<E, S>> handler) {
-    return onCommand(command -> true, handler).build();
+    return onCommand(_ -> true, handler).build();
   }
 
   /** Handles all remaining commands without the state, and builds the handler. */
   public CommandHandler<C, E, S> onAnyCommand(Function<C, Effect<E, S>> handler) {
-    return onAnyCommand((state, command) -> handler.apply(command));
+    return onAnyCommand((_, command) -> handler.apply(command));
   }
 
   /** Handles all remaining commands alike, and builds the handler. */
   public CommandHandler<C, E, S> onAnyCommand(Supplier<Effect<E, S>> handler) {
-    return onAnyCommand((state, command) -> handler.get());
+    return onAnyCommand((_, _) -> handler.get());
   }
 
   /** Appends the cases of another group. */

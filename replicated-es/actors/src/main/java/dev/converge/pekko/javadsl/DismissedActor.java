@@ -49,7 +49,7 @@ final class DismissedActor {
     Consumer<Object> entity = forwarder(context.getSystem(), session.id, link.forwarder());
     EntitiesExtension.get(context.getSystem()).lateMessages.redirect(context.getSelf(), entity);
     return Behaviors.receive(
-        (ignored, message) -> {
+        (_, message) -> {
           if (message instanceof GraceEnded) {
             return Behaviors.stopped();
           } else if (!(message instanceof ActorInbox.Wake)) {
@@ -57,7 +57,7 @@ final class DismissedActor {
           }
           return Behaviors.same();
         },
-        (ignored, signal) -> Behaviors.same());
+        (_, _) -> Behaviors.same());
   }
 
   private static Consumer<Object> forwarder(

@@ -70,7 +70,7 @@ public final class EffectBuilder<E, S> implements Effect<E, S> {
 
   /** Adds a side effect. */
   public EffectBuilder<E, S> thenRun(org.apache.pekko.japi.function.Effect callback) {
-    return this.<S>thenRun(state -> callback.apply());
+    return this.<S>thenRun(_ -> callback.apply());
   }
 
   /**

@@ -35,7 +35,7 @@ public final class EffectFactories<E, S> {
    * client or a device, a {@code StatusReply.error} rejects the command.
    */
   public <R> ReplyEffect<E, S> reply(ActorRef<R> replyTo, R message) {
-    return none().thenReply(replyTo, state -> message);
+    return none().thenReply(replyTo, _ -> message);
   }
 
   /** Persists nothing, and does not reply. */

@@ -17,6 +17,6 @@ public interface EventHandler<S, E> {
 
   /** Returns the handler for a function of the state and the event, as in Pekko. */
   static <S, E> EventHandler<S, E> of(BiFunction<S, E, S> handler) {
-    return (state, event, context) -> handler.apply(state, event);
+    return (state, event, _) -> handler.apply(state, event);
   }
 }

@@ -19,7 +19,7 @@ public final class EventHandlerBuilder<S, E> {
 
   /** Begins the cases for all states. */
   public EventHandlerBuilderByState<S, S, E> forAnyState() {
-    return forState(state -> true);
+    return forState(_ -> true);
   }
 
   /** Begins the cases for the null state; see {@link ReplicatedEventSourcing#nullableActorType}. */
@@ -47,7 +47,7 @@ public final class EventHandlerBuilder<S, E> {
 
   /** Begins the cases for the states of a class. */
   public <T extends S> EventHandlerBuilderByState<T, S, E> forStateType(Class<T> type) {
-    return forState(type, state -> true);
+    return forState(type, _ -> true);
   }
 
   private <T extends S> EventHandlerBuilderByState<T, S, E> add(
@@ -58,7 +58,7 @@ public final class EventHandlerBuilder<S, E> {
 
   /** Returns the handler of all groups. It throws for an event that matches no case. */
   public EventHandler<S, E> build() {
-    EventHandlerBuilderByState<S, S, E> all = new EventHandlerBuilderByState<>(state -> true);
+    EventHandlerBuilderByState<S, S, E> all = new EventHandlerBuilderByState<>(_ -> true);
     groups.forEach(all::orElse);
     return all.build();
   }

@@ -48,33 +48,33 @@ public final class EventHandlerBuilderByState<T extends S, S, E> {
   /** Handles the events of a class. */
   public <X extends E> EventHandlerBuilderByState<T, S, E> onEvent(
       Class<X> type, BiFunction<T, X, S> handler) {
-    return onEvent(type, (state, event, context) -> handler.apply(state, event));
+    return onEvent(type, (state, event, _) -> handler.apply(state, event));
   }
 
   /** Handles the events of a class, without the state. */
   public <X extends E> EventHandlerBuilderByState<T, S, E> onEvent(
       Class<X> type, Function<X, S> handler) {
-    return onEvent(type, (state, event, context) -> handler.apply(event));
+    return onEvent(type, (_, event, _) -> handler.apply(event));
   }
 
   /** Handles the events of a class, without the state and the event. */
   public <X extends E> EventHandlerBuilderByState<T, S, E> onEvent(
       Class<X> type, Supplier<S> handler) {
-    return onEvent(type, (state, event, context) -> handler.get());
+    return onEvent(type, (_, _, _) -> handler.get());
   }
 
   /** Handles all remaining events, and builds the handler. */
   public EventHandler<S, E> onAnyEvent(BiFunction<S, E, S> handler) {
     cases.add(
         new Case<>(
-            (state, event) -> inGroup.test(state),
-            (state, event, context) -> handler.apply(state, event)));
+            (state, _) -> inGroup.test(state),
+            (state, event, _) -> handler.apply(state, event)));
     return build();
   }
 
   /** Handles all remaining events without the state, and builds the handler. */
   public EventHandler<S, E> onAnyEvent(Function<E, S> handler) {
-    return onAnyEvent((state, event) -> handler.apply(event));
+    return onAnyEvent((_, event) -> handler.apply(event));
   }
 
   /** Appends the cases of another group. */

@@ -124,7 +124,7 @@ public final class EventSourcedBehaviorTestKit<C, E, S> {
     // A reply may follow a message of the actor to itself. A stashed one needs another command.
     if (!reply.isDone() && !run.journal.hasStashed()) {
       CompletableFuture.anyOf(reply, run.journal.stopped)
-          .exceptionally(error -> false)
+          .exceptionally(_ -> false)
           .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
           .join();
     }

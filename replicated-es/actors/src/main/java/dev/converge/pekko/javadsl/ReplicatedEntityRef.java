@@ -63,19 +63,19 @@ public final class ReplicatedEntityRef<C> implements RecipientRef<C>, InternalRe
   @Override
   public void tell(C command) {
     CompletionStage<Optional<Throwable>> failure =
-        send(command).handle((done, error) -> Optional.ofNullable(error).map(Failures::cause));
+        send(command).handle((_, error) -> Optional.ofNullable(error).map(Failures::cause));
     // An error that overtook a reply would be taken for the outcome of the earlier command.
     synchronized (this) {
       reported =
           failure
-              .thenCombine(reported, (cause, earlier) -> cause)
+              .thenCombine(reported, (cause, _) -> cause)
               .thenAccept(
                   cause ->
                       cause.ifPresent(
                           it ->
                               FailureReports.report(
                                   system, new CommandFailed(persistenceId, command, it))))
-              .handle((done, error) -> true);
+              .handle((_, _) -> true);
     }
   }
 
@@ -109,7 +109,7 @@ public final class ReplicatedEntityRef<C> implements RecipientRef<C>, InternalRe
                 replyTo -> {
                   send(command.apply(replyTo))
                       .whenComplete(
-                          (done, error) -> {
+                          (_, error) -> {
                             if (error != null) {
                               result.completeExceptionally(Failures.cause(error));
                             }

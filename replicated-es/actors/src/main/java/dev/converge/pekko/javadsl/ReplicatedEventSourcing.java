@@ -47,7 +47,7 @@ public final class ReplicatedEventSourcing {
   /** Works like {@link #actorType(String, ActorFactory)} for a class without context and timers. */
   public static <C, E, S> EntityType<C, E, S> actorType(
       String name, Function<ReplicationContext, ReplicatedEventSourcedBehavior<C, E, S>> factory) {
-    return actorType(name, (context, timers, replication) -> factory.apply(replication));
+    return actorType(name, (_, _, replication) -> factory.apply(replication));
   }
 
   /**

@@ -30,7 +30,7 @@ public final class SignalHandlerBuilder<S> {
   public SignalHandlerBuilder<S> onSignal(Signal signal, Consumer<S> handler) {
     cases.add(
         new SignalHandler.Case<>(
-            signal.getClass(), signal::equals, (state, it) -> handler.accept(state)));
+            signal.getClass(), signal::equals, (state, _) -> handler.accept(state)));
     return this;
   }
 

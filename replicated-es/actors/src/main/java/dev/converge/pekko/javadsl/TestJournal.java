@@ -93,7 +93,7 @@ final class TestJournal implements ActorLink {
       barrier.reached().complete(true);
       return CompletableFuture.completedFuture(answer());
     }
-    request.response.whenComplete((answer, error) -> lastFailure = error);
+    request.response.whenComplete((_, error) -> lastFailure = error);
     return CompletableFuture.supplyAsync(
         () -> {
           EntityAnswer<Object> before = answer();

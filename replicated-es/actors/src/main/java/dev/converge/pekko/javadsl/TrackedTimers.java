@@ -30,7 +30,7 @@ final class TrackedTimers {
         Proxy.newProxyInstance(
             TimerScheduler.class.getClassLoader(),
             new Class<?>[] {TimerScheduler.class},
-            (proxy, method, arguments) -> {
+            (_, method, arguments) -> {
               if (singles.size() > pruneAt) {
                 singles.removeIf(key -> !timers.isTimerActive(key));
                 pruneAt = 8 + 2 * singles.size();

@@ -68,7 +68,7 @@ public final class AddressExchange implements AutoCloseable {
       PeerConnections connections,
       CompletableFuture<Throwable> ended) {
     AddressExchange exchange = new AddressExchange(requests, known, connections, ended);
-    requests.handle(TOPIC, question -> CompletableFuture.completedFuture(exchange.answer()));
+    requests.handle(TOPIC, _ -> CompletableFuture.completedFuture(exchange.answer()));
     exchange.timer.repeat(Duration.ZERO, PAUSE, exchange::look);
     return exchange;
   }
@@ -104,7 +104,7 @@ public final class AddressExchange implements AutoCloseable {
         .thenAccept(
             answer -> new String(answer, StandardCharsets.UTF_8).lines().forEach(this::take))
         .whenComplete(
-            (called, error) -> {
+            (_, error) -> {
               if (error != null) {
                 LOG.debug(
                     "cannot get peer connection addresses from {}: {}", peer, error.toString());

@@ -178,7 +178,7 @@ final class Dialer implements Remote, SocketHandler.Owner {
   @Override
   public synchronized Optional<InetAddress> connectedHost() {
     return Optional.ofNullable(line)
-        .filter(it -> CallerSource.hasName(dialed))
+        .filter(_ -> CallerSource.hasName(dialed))
         .map(Line::remoteHost);
   }
 

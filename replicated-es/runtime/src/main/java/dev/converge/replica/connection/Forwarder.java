@@ -62,7 +62,7 @@ final class Forwarder {
   void serve(Receiver receiver) {
     SERVICE.serve(
         region,
-        (call, forwarded) -> {
+        (_, forwarded) -> {
           receiver.received(forwarded.peer(), forwarded.address(), forwarded.message());
           return CompletableFuture.completedFuture(Empty.VALUE);
         });
@@ -77,7 +77,7 @@ final class Forwarder {
     SERVICE
         .call(region, partition, new Forwarded(peer, address, message))
         .whenComplete(
-            (response, error) -> {
+            (_, error) -> {
               release(partition, size);
               if (error != null) {
                 LOG.debug("dropping a message from {}: {}", peer, error.toString());

@@ -14,7 +14,7 @@ final class Guests {
   private final Map<String, List<Line>> lines = new HashMap<>();
 
   synchronized void add(String name, Line line) {
-    lines.computeIfAbsent(name, first -> new ArrayList<>()).add(line);
+    lines.computeIfAbsent(name, _ -> new ArrayList<>()).add(line);
   }
 
   synchronized void remove(String name, Line line) {

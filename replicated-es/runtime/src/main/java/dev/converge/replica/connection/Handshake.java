@@ -77,7 +77,7 @@ final class Handshake {
 
   private @Nullable LayoutMismatch mismatch;
   private @Nullable Claim claim;
-  private Function<Claim, @Nullable Refusal> admission = any -> null;
+  private Function<Claim, @Nullable Refusal> admission = _ -> null;
   private @Nullable Refusal refusal;
   private @Nullable String peer;
   private byte[] hello = NOTHING;

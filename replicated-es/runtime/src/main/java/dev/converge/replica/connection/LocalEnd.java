@@ -43,8 +43,8 @@ final class LocalEnd {
   /** The port that is open; 0 if none is. */
   private volatile int openPort;
 
-  private volatile Predicate<String> cut = peer -> false;
-  private volatile ToLongFunction<String> delayNanos = peer -> 0;
+  private volatile Predicate<String> cut = _ -> false;
+  private volatile ToLongFunction<String> delayNanos = _ -> 0;
   private boolean isClosed;
 
   LocalEnd(

@@ -65,7 +65,7 @@ final class NameClaims {
   /** Returns null if the caller is admitted; its connection must then be {@link #release}d. */
   synchronized @Nullable Refusal claim(String node, Claim claim, String address, long now) {
     expire(now);
-    Name name = names.computeIfAbsent(node, first -> new Name(now));
+    Name name = names.computeIfAbsent(node, _ -> new Name(now));
     boolean isFree =
         name.connections == 0 && (!claim.isDuplicate() || now - name.freeSince >= RESERVED);
     if (isFree || claim.process().equals(name.holder)) {

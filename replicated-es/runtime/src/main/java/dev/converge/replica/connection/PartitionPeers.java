@@ -32,7 +32,7 @@ final class PartitionPeers {
   }
 
   synchronized void remove(PartitionId partition, String node) {
-    BitSet removed = removedBy.computeIfAbsent(node, name -> new BitSet());
+    BitSet removed = removedBy.computeIfAbsent(node, _ -> new BitSet());
     removed.set(partition.number());
     if (removed.cardinality() == partition.count()) {
       removedBy.remove(node);

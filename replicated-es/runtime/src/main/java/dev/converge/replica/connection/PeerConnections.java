@@ -234,7 +234,7 @@ public final class PeerConnections implements AutoCloseable {
     Remote peer = peers.get(name);
     List<Line> lines = guests.linesOf(name);
     if (peer != null && !lines.isEmpty()) {
-      Line newest = lines.get(lines.size() - 1);
+      Line newest = lines.getLast();
       peer.callBack(newest.address(), newest.remoteHost());
     }
   }

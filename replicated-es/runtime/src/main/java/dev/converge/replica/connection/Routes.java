@@ -63,7 +63,7 @@ final class Routes {
   IntPredicate connected(String worker) {
     boolean isFirst = connected.isEmpty();
     connected.add(worker);
-    return partition -> isFirst;
+    return _ -> isFirst;
   }
 
   /** Removes a connection, and returns the partitions whose frames may be lost with it. */

@@ -57,7 +57,7 @@ final class SendQueue {
     }
 
     private Deque<Queued> queue(int of) {
-      return queues.computeIfAbsent(of, first -> new ArrayDeque<>());
+      return queues.computeIfAbsent(of, _ -> new ArrayDeque<>());
     }
 
     void add(int to, Queued message, long now) {

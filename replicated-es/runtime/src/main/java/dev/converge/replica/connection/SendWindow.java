@@ -87,7 +87,7 @@ final class SendWindow {
   }
 
   private int slice() {
-    return (int) Math.max(MIN_SLICE, Math.min(size / 4, Frame.MAX_PAYLOAD));
+    return Math.clamp(size / 4, MIN_SLICE, Frame.MAX_PAYLOAD);
   }
 
   /** Counts written bytes, and returns whether a mark must follow them. */
@@ -144,7 +144,7 @@ final class SendWindow {
     peak = Math.max(peak, inFlight);
     if (now - peakSince >= Math.max(PERIOD, 4 * roundTrip)) {
       if (peak < size / 2) {
-        size = Math.max(Math.max(INITIAL, Math.min(size, RESTART)), 2 * peak);
+        size = Math.max(Math.clamp(size, INITIAL, RESTART), 2 * peak);
       }
       peak = 0;
       peakSince = now;

@@ -63,7 +63,7 @@ final class SocketHandler extends SimpleChannelInboundHandler<ByteBuf> {
             .executor()
             .scheduleWithFixedDelay(
                 () -> tick(context), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
-    context.channel().closeFuture().addListener(closed -> ticks.cancel(false));
+    context.channel().closeFuture().addListener(_ -> ticks.cancel(false));
     line.onWake(() -> writeSoon(context));
     write(context);
   }

@@ -62,7 +62,7 @@ final class Sockets {
 
   private synchronized EventLoopGroup acceptor() {
     if (acceptor == null) {
-      acceptor = threads("converge-peers-accept", 1, group -> unbind());
+      acceptor = threads("converge-peers-accept", 1, _ -> unbind());
     }
     return acceptor;
   }
@@ -70,7 +70,7 @@ final class Sockets {
   private synchronized EventLoopGroup workers() {
     if (workers == null) {
       int half = Runtime.getRuntime().availableProcessors() / 2;
-      workers = threads("converge-peers", Math.max(1, Math.min(half, MAX_THREADS)), this::stop);
+      workers = threads("converge-peers", Math.clamp(half, 1, MAX_THREADS), this::stop);
     }
     return workers;
   }
@@ -140,7 +140,7 @@ final class Sockets {
     return ScalaStages.plain(
             Patterns.ask(Dns.get(system).manager(), DnsProtocol.resolve(host), settings.silence()))
         .handle(
-            (answer, error) -> {
+            (answer, _) -> {
               try {
                 if (answer instanceof DnsProtocol.Resolved found && found.records().nonEmpty()) {
                   return found.address();

@@ -124,7 +124,7 @@ final class ActorDirectory {
 
   private void assign(Link link, Request request) {
     link.open.add(request);
-    request.response.whenComplete((answer, error) -> completed(link, request));
+    request.response.whenComplete((_, _) -> completed(link, request));
   }
 
   private synchronized void completed(Link link, Request request) {
@@ -143,7 +143,7 @@ final class ActorDirectory {
     List<Link> all = linksOf(key);
     for (Link link : all) {
       // Of several spawned actors, a newer one must not overtake the requests of an older one.
-      if (!link.isDismissed && (!link.open.isEmpty() || link == all.get(all.size() - 1))) {
+      if (!link.isDismissed && (!link.open.isEmpty() || link == all.getLast())) {
         return link;
       }
     }
@@ -165,7 +165,7 @@ final class ActorDirectory {
         dismiss(link, runtime.settings().idleTime());
       }
     }
-    return add(key, created -> actor);
+    return add(key, _ -> actor);
   }
 
   private Link add(String key, Function<ActorLink, ActorLink.Actor> actor) {
@@ -189,7 +189,7 @@ final class ActorDirectory {
   private void remove(Link link) {
     managed.remove(link);
     List<Link> rest = linksOf(link.key).stream().filter(it -> it != link).toList();
-    links.compute(link.key, (key, old) -> rest.isEmpty() ? null : rest);
+    links.compute(link.key, (_, _) -> rest.isEmpty() ? null : rest);
   }
 
   private void dismiss(Link link, Duration grace) {
@@ -338,7 +338,7 @@ final class ActorDirectory {
       synchronized (this) {
         pending = result;
       }
-      result.whenComplete((value, error) -> forget(result));
+      result.whenComplete((_, _) -> forget(result));
     }
 
     /** Releases the state in a result. */

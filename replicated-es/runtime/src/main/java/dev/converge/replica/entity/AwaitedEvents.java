@@ -24,7 +24,7 @@ final class AwaitedEvents {
   private void change(String key, Long lsn, boolean adds) {
     holds.compute(
         key,
-        (it, old) -> {
+        (_, old) -> {
           List<Long> all = new ArrayList<>(old == null ? List.of() : old);
           var unused = adds ? all.add(lsn) : all.remove(lsn);
           return all.isEmpty() ? null : all;

@@ -66,7 +66,7 @@ final class BatchCoordinator {
       hasFailed = failedPart != NONE;
       isComplete = holds.size() == keys.size();
     }
-    write.response().whenComplete((answer, error) -> abortIf(error != null, part));
+    write.response().whenComplete((_, error) -> abortIf(error != null, part));
     if (hasFailed) {
       write.response().completeExceptionally(abandoned());
     } else if (isComplete) {
@@ -127,14 +127,14 @@ final class BatchCoordinator {
       if (i == refolding
           || (handle == null ? runtime.log().mayHave(keys.get(i)) : handle.isFolding.get())) {
         CompletableFuture<Boolean> isReady = new CompletableFuture<>();
-        hold(i).response().whenComplete((answer, error) -> isReady.complete(false));
-        runtime.give(keys.get(i), new EntityMsg.Query<>(live -> true, isReady));
+        hold(i).response().whenComplete((_, _) -> isReady.complete(false));
+        runtime.give(keys.get(i), new EntityMsg.Query<>(_ -> true, isReady));
         waits.add(isReady);
       }
     }
     // An entity that has failed reports that again when it is taken.
     CompletableFuture.allOf(waits.toArray(CompletableFuture[]::new))
-        .whenComplete((done, error) -> take(0));
+        .whenComplete((_, _) -> take(0));
   }
 
   private void take(int step) {
@@ -179,7 +179,7 @@ final class BatchCoordinator {
       if (wait != null) {
         minting.run();
         all.forEach(HeldEntity::release);
-        wait.whenComplete((done, error) -> retryUnless(error));
+        wait.whenComplete((_, error) -> retryUnless(error));
         return;
       }
       for (int i = 0; i < all.size(); i++) {
@@ -259,7 +259,7 @@ final class BatchCoordinator {
     Failures.attempt(
             () -> events.isEmpty() ? CompletableFuture.allOf() : runtime.log().write(events))
         .whenComplete(
-            (done, error) -> {
+            (_, error) -> {
               minting.run();
               Throwable cause = error == null ? null : Failures.cause(error);
               spans.forEach(span -> span.accept(cause));

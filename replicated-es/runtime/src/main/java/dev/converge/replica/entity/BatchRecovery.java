@@ -56,12 +56,12 @@ public final class BatchRecovery {
       responses.add(
           runtime
               .recover(part, work -> coordinator.submit(index, work))
-              .whenComplete((answer, error) -> coordinator.abortIf(error != null, index))
+              .whenComplete((_, error) -> coordinator.abortIf(error != null, index))
               .toCompletableFuture());
     }
     return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
         .handle(
-            (done, error) -> {
+            (_, _) -> {
               if (coordinator.failedPart() != BatchCoordinator.NONE) {
                 responses.get(coordinator.failedPart()).join(); // throws the cause
               }

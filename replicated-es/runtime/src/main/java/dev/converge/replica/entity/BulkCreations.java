@@ -57,7 +57,7 @@ final class BulkCreations {
     this.onStop = onStop;
     this.maxLive = limits.maxLive();
     long fit = limits.bytes() / EntityMemory.BASE_BYTES;
-    this.maxStarted = (int) Math.max(1, Math.min(EntityCache.MAX_ARRIVING, fit / 4));
+    this.maxStarted = Math.clamp(fit / 4, 1, EntityCache.MAX_ARRIVING);
   }
 
   /** Accepts a write, unless its entity is in use; the caller then sends it the usual way. */

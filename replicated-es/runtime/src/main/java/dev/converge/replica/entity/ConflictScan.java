@@ -200,7 +200,7 @@ final class ConflictScan {
       int count = (int) Math.min(PAGE, last - after);
       List<LogRow> page =
           last - after > MAX_GAP ? List.of() : runtime.log().log(origin, after, count, PAGE_BYTES);
-      if (page.isEmpty() || page.get(page.size() - 1).lsn() != after + page.size()) {
+      if (page.isEmpty() || page.getLast().lsn() != after + page.size()) {
         sweepAll();
         return false;
       }
@@ -234,7 +234,7 @@ final class ConflictScan {
       if (keys.isEmpty() || !isWatched(type)) {
         sweeps.remove(type);
       } else {
-        sweeps.put(type, keys.get(keys.size() - 1));
+        sweeps.put(type, keys.getLast());
       }
     }
   }

@@ -162,7 +162,7 @@ final class ConflictWatch {
     }
     CompletableFuture.runAsync(this::work, runtime.blocking())
         .whenComplete(
-            (done, error) -> {
+            (_, error) -> {
               if (error != null) {
                 LOG.info("the conflict scan failed and will be retried: {}", error.getMessage());
               }
@@ -273,7 +273,7 @@ final class ConflictWatch {
         .log()
         .putState(STATE, CborRecords.write(stored))
         .whenComplete(
-            (done, error) -> {
+            (_, error) -> {
               synchronized (this) {
                 changed |= error != null;
                 saved = error == null ? progress.scanned() : saved;

@@ -98,7 +98,7 @@ public final class DispatchProgress {
     }
     return reached
         .orTimeout(Math.max(1, limit.toMillis()), TimeUnit.MILLISECONDS)
-        .whenComplete((done, error) -> forget(reached));
+        .whenComplete((_, _) -> forget(reached));
   }
 
   private synchronized void forget(CompletableFuture<Void> reached) {

@@ -94,7 +94,7 @@ final class EntityHandle {
       case FULL -> response.completeExceptionally(WaitingLimit.exceeded(key));
       case YES -> wake();
     }
-    response.whenComplete((value, error) -> pending.remove(response));
+    response.whenComplete((_, _) -> pending.remove(response));
     return true;
   }
 

@@ -360,7 +360,7 @@ final class EntityProcessor<C, E, S> implements Mailbox.Actor {
     Consumer<@Nullable Throwable> span = host.traces().commits(key, commit.followed());
     host.write(key, commit.events())
         .whenComplete(
-            (done, error) -> {
+            (_, error) -> {
               Throwable cause = error == null ? null : Failures.cause(error);
               span.accept(cause);
               handle.tell(new EntityMsg.Stored(cause));

@@ -65,7 +65,7 @@ public final class EntityRoute {
     subscriptions.add(subscription);
     feed.ended()
         .whenComplete(
-            (done, error) -> {
+            (_, _) -> {
               subscriptions.remove(subscription);
               subscription.detach();
             });

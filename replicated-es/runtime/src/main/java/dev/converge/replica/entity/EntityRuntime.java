@@ -200,7 +200,7 @@ public final class EntityRuntime implements EntityHost {
     EntityResources.View view = shared;
     this.stopped =
         directory.terminated.whenComplete(
-            (done, error) -> {
+            (_, _) -> {
               sequencer.close();
               actors.close();
               view.close();
@@ -323,7 +323,7 @@ public final class EntityRuntime implements EntityHost {
 
   private CompletionStage<Boolean> preload(String key) {
     CompletableFuture<Boolean> loaded = new CompletableFuture<>();
-    give(key, new EntityMsg.Query<>(live -> true, loaded, true));
+    give(key, new EntityMsg.Query<>(_ -> true, loaded, true));
     return loaded.orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS);
   }
 
@@ -619,7 +619,7 @@ public final class EntityRuntime implements EntityHost {
     if (!tell(new Registry.Repaired(key, done))) {
       done.complete(Done.getInstance());
     }
-    return done.whenComplete((evicted, error) -> stateReader.repaired(key));
+    return done.whenComplete((_, _) -> stateReader.repaired(key));
   }
 
   @Override
@@ -724,7 +724,7 @@ public final class EntityRuntime implements EntityHost {
 
   @Override
   public HandlerChecks handlerChecks(String type) {
-    return directory.checks.computeIfAbsent(type, name -> new HandlerChecks());
+    return directory.checks.computeIfAbsent(type, _ -> new HandlerChecks());
   }
 
   @Override
@@ -767,7 +767,7 @@ public final class EntityRuntime implements EntityHost {
   @Override
   public long tailBytes() {
     long each = budget.bytes(Share.EVENTS) / Math.max(1, caches.unsettled());
-    return Math.max(MIN_TAIL_BYTES, Math.min(MAX_TAIL_BYTES, each));
+    return Math.clamp(each, MIN_TAIL_BYTES, MAX_TAIL_BYTES);
   }
 
   @Override

@@ -32,7 +32,7 @@ final class ErasureRecovery {
               Dot dot = new Dot(runtime.self(), dots.get(runtime.self()) + 1);
               EventRecord record =
                   Erased.record(dot, runtime.clock().now(), CausalContext.of(dots), reason);
-              return runtime.log().write(key, List.of(record)).thenApply(stored -> dot);
+              return runtime.log().write(key, List.of(record)).thenApply(_ -> dot);
             })
         .exceptionallyCompose(
             error ->

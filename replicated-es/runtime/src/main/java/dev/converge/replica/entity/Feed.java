@@ -45,7 +45,7 @@ public final class Feed<S> implements Flow.Subscription {
   public Feed(Flow.Subscriber<? super EntityAnswer<S>> subscriber, Executor executor) {
     this.subscriber = subscriber;
     this.executor = executor;
-    ended.whenComplete((value, error) -> drain());
+    ended.whenComplete((_, _) -> drain());
   }
 
   /** Tells the subscriber that it is subscribed. */
@@ -121,7 +121,7 @@ public final class Feed<S> implements Flow.Subscription {
       }
     }
     if (ended.isDone()) {
-      Throwable error = ended.handle((value, why) -> why == null ? null : why).getNow(null);
+      Throwable error = ended.handle((_, why) -> why == null ? null : why).getNow(null);
       if (error == null) {
         signal(Flow.Subscriber::onComplete);
       } else {

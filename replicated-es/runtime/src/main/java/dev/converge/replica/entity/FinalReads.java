@@ -38,7 +38,7 @@ public final class FinalReads {
     CompletableFuture<EntityAnswer<?>> response = new CompletableFuture<>();
     AtomicReference<Throwable> obstacle = new AtomicReference<>();
     barrier(runtime, response, obstacle::set)
-        .thenCompose(passed -> finalState(runtime, type, key, limit))
+        .thenCompose(_ -> finalState(runtime, type, key, limit))
         .whenComplete(
             (answer, error) -> {
               if (error == null) {
@@ -93,7 +93,7 @@ public final class FinalReads {
         .allHold()
         .thenCompose(rows -> runtime.dispatchProgress().await(rows, ROWS_LIMIT))
         .whenComplete(
-            (done, error) -> {
+            (_, error) -> {
               if (error == null) {
                 passed.complete(true);
               } else {
@@ -116,7 +116,7 @@ public final class FinalReads {
             error ->
                 Failures.cause(error) instanceof EntityErasedException erased
                     ? awaitFinal(runtime, key, erased, limit)
-                        .thenCompose(reached -> CompletableFuture.failedFuture(erased))
+                        .thenCompose(_ -> CompletableFuture.failedFuture(erased))
                     : CompletableFuture.failedFuture(error));
   }
 
@@ -147,7 +147,7 @@ public final class FinalReads {
                 : runtime
                     .awaitFinal(now.time(), limit)
                     .thenCompose(
-                        reached ->
+                        _ ->
                             FinalReads.<EntityAnswer<?>>await(
                                 runtime,
                                 key,

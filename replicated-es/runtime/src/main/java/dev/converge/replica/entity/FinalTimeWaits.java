@@ -38,7 +38,7 @@ final class FinalTimeWaits {
     } else if (limit != null) {
       wait.done().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
     }
-    return wait.done().whenComplete((done, error) -> waits.remove(wait));
+    return wait.done().whenComplete((_, _) -> waits.remove(wait));
   }
 
   void advance(HybridTimestamp time) {

@@ -79,7 +79,7 @@ public final class FinalWrite<C, E, S> {
     long last = written.token().positions().get(runtime.self());
     Runnable release = runtime.awaited.hold(key, Math.max(0, last - written.written().size()));
     return Failures.attempt(() -> read(written.written()))
-        .whenComplete((found, error) -> release.run())
+        .whenComplete((_, _) -> release.run())
         .thenCompose(this::ofCountedExecution)
         .thenApply(FinalWrite::outcomeOf)
         .exceptionally(
@@ -109,14 +109,14 @@ public final class FinalWrite<C, E, S> {
 
   /** Waits until consecutive events of one replica are final, and reads all of them. */
   private CompletionStage<Found<E, S>> read(List<Dot> dots) {
-    Dot last = dots.get(dots.size() - 1);
+    Dot last = dots.getLast();
     VersionVector version = VersionVector.empty().with(last.replica(), last.sequence());
     return ask(live -> live.memory().finalFrom(version))
         .thenCompose(
             time ->
                 runtime
                     .awaitFinal(time, left())
-                    .thenCompose(reached -> ask(live -> inMemory(live, dots, time))))
+                    .thenCompose(_ -> ask(live -> inMemory(live, dots, time))))
         .thenCompose(
             found ->
                 found.events().size() == dots.size()
@@ -146,7 +146,7 @@ public final class FinalWrite<C, E, S> {
     List<Folded<E>> events = new ArrayList<>();
     older.forEach(one -> events.add(asFinal(one.outcome())));
     events.addAll(newer.events());
-    PastEvent<S, E> last = older.get(older.size() - 1);
+    PastEvent<S, E> last = older.getLast();
     EntityAnswer<S> after =
         newer.after() != null
             ? newer.after()
@@ -176,7 +176,7 @@ public final class FinalWrite<C, E, S> {
 
   private @Nullable EntityAnswer<S> after(EntityMemory<S, E> memory, List<Dot> dots) {
     IndexedFold<S, E> fold = memory.replica().fold();
-    Dot last = dots.get(dots.size() - 1);
+    Dot last = dots.getLast();
     VersionVector version = fold.releasedVector();
     for (ReplicatedEvent<E> event : fold.eventsInMemory()) {
       version = version.with(event.dot().replica(), event.dot().sequence());

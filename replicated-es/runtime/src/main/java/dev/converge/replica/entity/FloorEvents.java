@@ -52,7 +52,7 @@ final class FloorEvents {
     for (LoggedEvent row : EntityStorage.rows(runtime.parts().log(), key, 0)) {
       Dot dot = row.record().dot();
       if (row.lsn() > floor.get(dot.replica())) {
-        below.computeIfPresent(dot.replica(), (origin, last) -> Math.min(last, dot.sequence() - 1));
+        below.computeIfPresent(dot.replica(), (_, last) -> Math.min(last, dot.sequence() - 1));
       }
     }
     VersionVector dots = VersionVector.of(below);

@@ -43,7 +43,7 @@ record IssuedRetry(
   CompletionStage<Optional<EntityAnswer<?>>> original() {
     return runtime
         .awaitFinal(issued.time(), limit)
-        .thenCompose(reached -> ask(this::hasDots))
+        .thenCompose(_ -> ask(this::hasDots))
         .thenCompose(hasDots -> hasDots ? lookUp() : ask(this::absent))
         .exceptionallyCompose(
             error ->

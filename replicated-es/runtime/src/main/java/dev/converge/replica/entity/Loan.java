@@ -52,7 +52,7 @@ final class Loan {
             response,
             request.progress);
     this.hold = new EntityMsg.Hold(run, true, this::taken);
-    response.whenComplete((answer, error) -> releaseIfWaiting());
+    response.whenComplete((_, _) -> releaseIfWaiting());
   }
 
   private CommandRequest traced() {
@@ -60,7 +60,7 @@ final class Loan {
     if (span == null) {
       return CommandRequest.PLAIN;
     }
-    response.whenComplete((answer, error) -> WriteTraces.end(span, error));
+    response.whenComplete((_, error) -> WriteTraces.end(span, error));
     return new CommandRequest(
         null, null, null, List.of(), null, null, span, null, VersionVector.empty());
   }
@@ -134,7 +134,7 @@ final class Loan {
     Consumer<@Nullable Throwable> span = runtime.traces().commits(key, entity.commit().followed());
     Failures.attempt(() -> runtime.write(key, entity.commit().events()))
         .whenComplete(
-            (done, error) -> {
+            (_, error) -> {
               minting.run();
               Throwable cause = error == null ? null : Failures.cause(error);
               span.accept(cause);

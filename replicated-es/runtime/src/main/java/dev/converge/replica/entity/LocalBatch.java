@@ -173,7 +173,7 @@ public final class LocalBatch {
       results.add(
           start(runtime, partition, part, sale, coordinator, index)
               .whenComplete(
-                  (answer, error) -> {
+                  (_, error) -> {
                     coordinator.abortIf(error != null, index);
                     if (error != null && coordinator.failedPart() == index) {
                       outcome.completeExceptionally(refused(index, part.key(), error));
@@ -182,7 +182,7 @@ public final class LocalBatch {
               .toCompletableFuture());
     }
     CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
-        .whenComplete((done, error) -> finish(results, outcome));
+        .whenComplete((_, _) -> finish(results, outcome));
     return outcome;
   }
 
@@ -224,7 +224,7 @@ public final class LocalBatch {
     Throwable failure = null;
     boolean mayBeStored = false;
     for (CompletableFuture<? extends EntityAnswer<?>> result : results) {
-      Throwable error = result.handle((answer, e) -> e == null ? null : Failures.cause(e)).join();
+      Throwable error = result.handle((_, e) -> e == null ? null : Failures.cause(e)).join();
       if (error instanceof WriteLevelNotReachedException notReached) {
         answers.add(notReached.answer());
         late = notReached.getMessage();

@@ -175,7 +175,7 @@ public final class LocalRef<C, E, S>
       return SessionRef.afterRead(this, session, options, () -> run(command, options));
     }
     return SessionWait.reach(runtime, partition, session, options.limit())
-        .thenCompose(Context.current().wrapFunction(here -> run(command, null, true, options)));
+        .thenCompose(Context.current().wrapFunction(_ -> run(command, null, true, options)));
   }
 
   private CompletionStage<EntityAnswer<S>> run(
@@ -189,7 +189,7 @@ public final class LocalRef<C, E, S>
       if (sale == null) {
         return Sale.run(
             escrows,
-            part -> true,
+            _ -> true,
             outer -> within(outer).run(given, condition, isInSession, options));
       }
       command = sale.prepare(id, ofEscrow, options);
@@ -315,7 +315,7 @@ public final class LocalRef<C, E, S>
     return span == null
         ? response
         : response.whenComplete(
-            (done, error) -> WriteTraces.end(span, error == null ? null : Failures.cause(error)));
+            (_, error) -> WriteTraces.end(span, error == null ? null : Failures.cause(error)));
   }
 
   private CompletionStage<EntityAnswer<S>> afterSession(
@@ -343,7 +343,7 @@ public final class LocalRef<C, E, S>
                         deadline.limit)
                     // The wait may have brought the join record of a replica that the token names.
                     .thenCompose(
-                        here ->
+                        _ ->
                             write(
                                 options,
                                 runtime.log().lineage().expand(seen),
@@ -460,7 +460,7 @@ public final class LocalRef<C, E, S>
       return runtime
           .awaitFinal(erasure.time(), deadline.left())
           .handle(
-              (reached, error) -> {
+              (_, error) -> {
                 if (error != null) {
                   throw erasedHere(
                       "within "
@@ -502,7 +502,7 @@ public final class LocalRef<C, E, S>
         rows,
         level,
         deadline,
-        (reason, error) ->
+        (reason, _) ->
             new WriteLevelNotReachedException(
                 "the write is committed locally and will be replicated; " + reason, response));
   }
@@ -520,7 +520,7 @@ public final class LocalRef<C, E, S>
         .replicas()
         .heldBy(count, rows, deadline.left())
         .handle(
-            (held, error) -> {
+            (_, error) -> {
               if (error != null) {
                 throw failure.apply(
                     "within "
@@ -553,7 +553,7 @@ public final class LocalRef<C, E, S>
     }
     if (level instanceof ReadLevel.Session session) {
       return SessionWait.reach(runtime, partition, session.token(), deadline.limit)
-          .thenCompose(here -> read(LiveEntity::response, deadline))
+          .thenCompose(_ -> read(LiveEntity::response, deadline))
           .thenApply(this::typed);
     }
     if (level instanceof ReadLevel.Majority) {
@@ -573,7 +573,7 @@ public final class LocalRef<C, E, S>
                 return held;
               })
           .thenCompose(held -> here(held, "the history held by a majority", deadline))
-          .thenCompose(here -> read(LiveEntity::response, deadline))
+          .thenCompose(_ -> read(LiveEntity::response, deadline))
           .thenApply(this::typed);
     }
     CompletableFuture<EntityAnswer<?>> response = new CompletableFuture<>();
@@ -708,9 +708,9 @@ public final class LocalRef<C, E, S>
       CompletionStage<?> readable =
           runtime.log().missingData() == null
               ? CompletableFuture.allOf()
-              : read(live -> true, new Deadline(null));
+              : read(_ -> true, new Deadline(null));
       readable.whenComplete(
-          (done, error) -> {
+          (_, error) -> {
             if (error == null) {
               runtime.give(key, new EntityMsg.Subscribe(feed));
             } else {
@@ -742,7 +742,7 @@ public final class LocalRef<C, E, S>
             .completeOnTimeout(true, deadline.left().toMillis(), TimeUnit.MILLISECONDS);
     return CompletableFuture.anyOf(missing.waitEnds(), timeout)
         .thenCompose(
-            ended -> {
+            _ -> {
               requireConfirmed(runtime.log());
               return giveNow(work, response, deadline);
             });

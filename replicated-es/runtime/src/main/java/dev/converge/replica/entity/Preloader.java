@@ -79,7 +79,7 @@ final class Preloader {
   private void loadNext() {
     String key = next();
     if (key != null) {
-      load.apply(key).whenCompleteAsync((done, error) -> loadNext(), executor);
+      load.apply(key).whenCompleteAsync((_, _) -> loadNext(), executor);
     }
   }
 

@@ -231,8 +231,8 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
         .onMessage(Balance.class, this::onBalance)
         .onMessage(Repaired.class, this::onRepaired)
         .onMessage(StopAll.class, this::onStopAll)
-        .onMessage(Terminate.class, terminate -> Behaviors.stopped())
-        .onSignal(PostStop.class, signal -> onPostStop())
+        .onMessage(Terminate.class, _ -> Behaviors.stopped())
+        .onSignal(PostStop.class, _ -> onPostStop())
         .build();
   }
 

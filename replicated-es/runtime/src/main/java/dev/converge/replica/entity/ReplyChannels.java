@@ -79,11 +79,11 @@ final class ReplyChannels {
 
   private static Search searchOf(Class<?> type) {
     if (type.isSynthetic() || CHANNELS.stream().anyMatch(it -> it.isAssignableFrom(type))) {
-      return (value, depth) -> !ReplyRefs.isNone(value);
+      return (value, _) -> !ReplyRefs.isNone(value);
     } else if (Enum.class.isAssignableFrom(type)
         || JsonNode.class.isAssignableFrom(type)
         || type == Restoration.class) {
-      return (value, depth) -> false;
+      return (_, _) -> false;
     } else if (Collection.class.isAssignableFrom(type)) {
       return (value, depth) -> findsAmong((Collection<?>) value, depth);
     } else if (Map.class.isAssignableFrom(type)) {

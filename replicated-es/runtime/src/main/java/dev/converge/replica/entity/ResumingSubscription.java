@@ -62,7 +62,7 @@ final class ResumingSubscription<S> {
     new LocalRef<>(runtime, partition, type, id)
         .get(ReadLevel.session(token), catchUpLimit)
         .whenComplete(
-            (response, error) -> {
+            (_, error) -> {
               if (error == null) {
                 subscribe.run();
               } else {

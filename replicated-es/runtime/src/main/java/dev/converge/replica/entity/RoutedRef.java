@@ -106,7 +106,7 @@ public final class RoutedRef<C, E, S>
 
   @Override
   public CompletionStage<?> runInOrder(C command) {
-    return call(ref -> OrderedRef.run(ref, command).thenApply(response -> true));
+    return call(ref -> OrderedRef.run(ref, command).thenApply(_ -> true));
   }
 
   @Override

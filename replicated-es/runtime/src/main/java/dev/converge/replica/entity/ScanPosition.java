@@ -26,7 +26,7 @@ final class ScanPosition {
 
   /** Records a row that was handled when it was committed. */
   void seen(ReplicaId origin, long lsn) {
-    Run run = runs.computeIfAbsent(origin, first -> new Run());
+    Run run = runs.computeIfAbsent(origin, _ -> new Run());
     if (lsn > run.last + 1) {
       read = upTo();
       run.after = lsn - 1;

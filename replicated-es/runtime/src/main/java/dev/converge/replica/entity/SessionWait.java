@@ -72,7 +72,7 @@ public final class SessionWait {
     }
     return CompletableFuture.allOf()
         .thenComposeAsync(
-            waited -> seen(runtime, rows, what, left.minus(TAIL_POLL), limit),
+            _ -> seen(runtime, rows, what, left.minus(TAIL_POLL), limit),
             Scheduler.on(runtime.executor()).delayed(TAIL_POLL));
   }
 

@@ -204,7 +204,7 @@ public final class StateReader {
     return runtime
         .dispatchProgress()
         .await(runtime.log().held(), LIVE_LIMIT)
-        .handle((done, error) -> error == null)
+        .handle((_, error) -> error == null)
         .join();
   }
 
@@ -229,7 +229,7 @@ public final class StateReader {
     return query
         .response()
         .orTimeout(LIVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionally(error -> Optional.empty());
+        .exceptionally(_ -> Optional.empty());
   }
 
   private <C, E, S> Reading<S> fold(

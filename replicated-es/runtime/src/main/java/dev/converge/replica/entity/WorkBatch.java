@@ -211,7 +211,7 @@ final class WorkBatch<C, E, S> {
     decided.events().forEach(event -> bytes += event.payload().length);
     Span span = write.request().span();
     if (span != null && !decided.events().isEmpty()) {
-      followed.put(decided.events().get(decided.events().size() - 1), span);
+      followed.put(decided.events().getLast(), span);
     }
     responses.add(
         () -> {

@@ -58,7 +58,7 @@ public final class Sale {
   public static <T> CompletionStage<T> run(
       Escrows escrows, IntPredicate isEscrowPart, Function<Sale, CompletionStage<T>> attempt) {
     Sale sale = new Sale(escrows, isEscrowPart);
-    return sale.attempt(attempt, true).whenComplete((result, error) -> sale.ended(error));
+    return sale.attempt(attempt, true).whenComplete((_, error) -> sale.ended(error));
   }
 
   private void ended(@Nullable Throwable error) {
@@ -129,7 +129,7 @@ public final class Sale {
           List<CompletableFuture<Boolean>> all = ids.stream().map(this::gather).toList();
           CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
               .whenComplete(
-                  (done, error) ->
+                  (_, error) ->
                       mayHelp.complete(
                           error == null && all.stream().allMatch(CompletableFuture::join)));
         });
@@ -170,13 +170,13 @@ public final class Sale {
             .map(
                 source ->
                     source
-                        .thenCompose(done -> escrows.view(id))
+                        .thenCompose(_ -> escrows.view(id))
                         .thenApply(now -> now.canSell(amount) && mayHelp.complete(true))
                         .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture.allOf(checks)
-        .exceptionally(failed -> null) // a peer that is only slow is asked again
-        .thenCompose(done -> escrows.view(id))
+        .exceptionally(_ -> null) // a peer that is only slow is asked again
+        .thenCompose(_ -> escrows.view(id))
         .whenComplete(
             (now, error) ->
                 mayHelp.complete(

@@ -115,7 +115,7 @@ public final class ShareKeeper {
     for (String id = claim(); id != null; id = claim()) {
       String claimed = id;
       Failures.attempt(() -> keep(claimed))
-          .whenCompleteAsync((done, error) -> ended(claimed, error), escrows.runtime.executor());
+          .whenCompleteAsync((_, error) -> ended(claimed, error), escrows.runtime.executor());
     }
   }
 
@@ -163,7 +163,7 @@ public final class ShareKeeper {
           .runtime
           .awaitFinal(HybridTimestamp.ofPacked(awaited), null)
           .whenComplete(
-              (reached, error) -> {
+              (_, _) -> {
                 awaitingFinality.remove(id);
                 changed(id);
               });
@@ -212,7 +212,7 @@ public final class ShareKeeper {
   private @Nullable String scan(String after) {
     List<String> keys = escrows.runtime.parts().rows().keys(prefix, after, SCANNED_PER_TICK);
     keys.forEach(key -> changed(Keys.idOf(key)));
-    return keys.size() < SCANNED_PER_TICK ? null : keys.get(keys.size() - 1);
+    return keys.size() < SCANNED_PER_TICK ? null : keys.getLast();
   }
 
   private synchronized void scanned(@Nullable String last) {

@@ -57,13 +57,13 @@ public final class ShareRequests {
   }
 
   synchronized void join(String id, Sale sale, long amount) {
-    waiting.computeIfAbsent(id, none -> new LinkedHashMap<>()).put(sale, amount);
+    waiting.computeIfAbsent(id, _ -> new LinkedHashMap<>()).put(sale, amount);
   }
 
   void leave(String id, Sale sale) {
     synchronized (this) {
       waiting.computeIfPresent(
-          id, (same, sales) -> sales.remove(sale) != null && sales.isEmpty() ? null : sales);
+          id, (_, sales) -> sales.remove(sale) != null && sales.isEmpty() ? null : sales);
     }
     escrows.keeper.changed(id); // what was kept for the sale may now be given away
   }
@@ -99,7 +99,7 @@ public final class ShareRequests {
   private CompletionStage<Void> send(Route route) {
     return Failures.attempt(() -> escrows.view(route.id()))
         .thenCompose(view -> send(route, view))
-        .whenComplete((done, error) -> sendNext(route));
+        .whenComplete((_, _) -> sendNext(route));
   }
 
   private void sendNext(Route route) {
@@ -113,7 +113,7 @@ public final class ShareRequests {
     }
     send(route)
         .whenComplete(
-            (done, error) -> {
+            (_, error) -> {
               if (error == null) {
                 awaited.complete(null);
               } else {
@@ -148,7 +148,7 @@ public final class ShareRequests {
                 (request.missing() == 0 || view.canSell(request.missing())
                         ? CompletableFuture.allOf()
                         : settle(id, view))
-                    .thenCompose(settled -> escrows.distribute(id, gift(request, view.node()))))
+                    .thenCompose(_ -> escrows.distribute(id, gift(request, view.node()))))
         .thenApply(answer -> CborRecords.write(new Response(answer.token().text())));
   }
 
@@ -167,7 +167,7 @@ public final class ShareRequests {
         view.duplicates() > 0
             ? escrows
                 .distribute(id, new Distribute(Set.of(), List.of(), null, 0))
-                .thenCompose(stored -> escrows.view(id))
+                .thenCompose(_ -> escrows.view(id))
             : CompletableFuture.completedFuture(view);
     return recorded
         .thenApply(now -> HybridTimestamp.ofPacked(now.awaitedTime()))
@@ -176,6 +176,6 @@ public final class ShareRequests {
                 escrows
                     .runtime
                     .awaitFinal(time, escrows.runtime.settings().askTimeout())
-                    .handle((reached, error) -> null));
+                    .handle((_, _) -> null));
   }
 }

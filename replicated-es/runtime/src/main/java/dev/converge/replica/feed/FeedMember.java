@@ -99,7 +99,7 @@ public final class FeedMember implements FeedPartition {
                     .map(ReplicasStatus.Member::replica)
                     .map(this::nodeOf)
                     .toList())
-        .exceptionally(ended -> List.of());
+        .exceptionally(_ -> List.of());
   }
 
   private ReplicaId nodeOf(ReplicaId replica) {

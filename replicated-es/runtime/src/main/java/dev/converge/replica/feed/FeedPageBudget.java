@@ -90,11 +90,11 @@ public final class FeedPageBudget {
     CompletableFuture<Void> turn = new CompletableFuture<>();
     CompletionStage<Lookup> result =
         turn.thenCompose(
-                start ->
+                _ ->
                     hasRoom() && (isRequired || !isLate.getAsBoolean())
                         ? fold.get().thenApply(this::counted)
                         : CompletableFuture.completedFuture(new Deferred()))
-            .whenComplete((found, error) -> ended());
+            .whenComplete((_, _) -> ended());
     synchronized (this) {
       waiting.add(turn);
     }

@@ -68,7 +68,7 @@ public final class FirstStatesReader {
     return source
         .rows(from.events(), 1)
         .<FirstStates>thenCompose(
-            probe -> source.<FirstStates>withReplicas(all -> read(all, from)));
+            _ -> source.<FirstStates>withReplicas(all -> read(all, from)));
   }
 
   private CompletionStage<FirstStates> read(List<FeedReplica> all, StatesCursor from) {
@@ -107,7 +107,7 @@ public final class FirstStatesReader {
       if (keys.size() == limit || page.size() < MAX_ENTITIES) {
         return keys;
       }
-      after = page.get(page.size() - 1);
+      after = page.getLast();
     }
   }
 
@@ -120,7 +120,7 @@ public final class FirstStatesReader {
           return key;
         }
       }
-      page = replica.keys(from.key(), page.get(page.size() - 1), MAX_ENTITIES);
+      page = replica.keys(from.key(), page.getLast(), MAX_ENTITIES);
     }
     throw new FeedGoneException(
         "this cursor follows an entity that the cluster does not have; read from 'states' again");

@@ -44,7 +44,7 @@ public final class MergedFeed implements FeedSource {
 
   @Override
   public CompletionStage<Batch> rows(FeedCursor from, int limit) {
-    return finalTime.current().thenCompose(done -> withConfirmed(all -> page(all, from, limit)));
+    return finalTime.current().thenCompose(_ -> withConfirmed(all -> page(all, from, limit)));
   }
 
   private CompletionStage<Batch> page(List<FeedMember> all, FeedCursor from, int limit) {
@@ -62,7 +62,7 @@ public final class MergedFeed implements FeedSource {
 
   @Override
   public CompletionStage<FeedCursor> end() {
-    return finalTime.caughtUp().thenCompose(done -> withConfirmed(this::endOf));
+    return finalTime.caughtUp().thenCompose(_ -> withConfirmed(this::endOf));
   }
 
   @Override

@@ -123,7 +123,7 @@ public final class ReplicaFeed implements FeedSource, FeedReplica, LowestFinalTi
                   ? counted.page(view(frontier), from, limit)
                   : page(from, frontier, limit);
           requireConfirmed();
-          return new Batch(page, id -> this);
+          return new Batch(page, _ -> this);
         },
         blocking);
   }
@@ -195,7 +195,7 @@ public final class ReplicaFeed implements FeedSource, FeedReplica, LowestFinalTi
   @Override
   public CompletionStage<List<String>> differingTypes() {
     return care.exchangeTypes()
-        .thenApply(done -> care.types().differences().stream().map(Difference::type).toList());
+        .thenApply(_ -> care.types().differences().stream().map(Difference::type).toList());
   }
 
   @Override

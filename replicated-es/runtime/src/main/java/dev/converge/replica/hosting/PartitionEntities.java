@@ -149,7 +149,7 @@ public final class PartitionEntities implements EntityPlacement {
       if (keys.size() < wanted) {
         break;
       }
-      last = keys.get(keys.size() - 1);
+      last = keys.getLast();
     }
     return ids;
   }

@@ -83,6 +83,6 @@ public interface PartitionView {
       return all.get(0).thenApply(Collections::singletonList);
     }
     return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> all.stream().map(CompletableFuture::join).toList());
+        .thenApply(_ -> all.stream().map(CompletableFuture::join).toList());
   }
 }

@@ -247,6 +247,6 @@ public final class RoutedEntities implements EntityPlacement {
             running.stream()
                 .map(entities -> entities.stop().toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
-        .thenApply(stopped -> Done.getInstance());
+        .thenApply(_ -> Done.getInstance());
   }
 }

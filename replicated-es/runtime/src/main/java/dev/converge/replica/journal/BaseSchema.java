@@ -59,7 +59,7 @@ public final class BaseSchema {
    */
   public static <T> T read(DatabaseAddress server, JournalGroup group, Query<T> query) {
     DatabaseAddress address = group.resolve(server);
-    address.prepare(connection -> {});
+    address.prepare(_ -> {});
     try (Connection connection = group.server(address).readers().getConnection()) {
       String named = address.schema();
       return query.run(connection, named == null ? of(connection) : named);

@@ -118,7 +118,7 @@ final class Compactor {
         rows,
         withoutBase,
         damaged,
-        ids.size() < maxEntities ? Optional.empty() : Optional.of(ids.get(ids.size() - 1)));
+        ids.size() < maxEntities ? Optional.empty() : Optional.of(ids.getLast()));
   }
 
   /** See {@link JournalDatabase#replaceCheckpoints}. */
@@ -184,7 +184,7 @@ final class Compactor {
       newest = candidates.isEmpty() ? 0 : candidates.get(0).position();
     }
     if (!first.isEmpty()) {
-      forEachPage(id, first.get(first.size() - 1).position() + 1, newest, survey);
+      forEachPage(id, first.getLast().position() + 1, newest, survey);
     }
     if (free.getCount() == 0) {
       return 0;
@@ -251,7 +251,7 @@ final class Compactor {
       throw new JournalException("cannot compact " + id + ": " + e.getCause(), e.getCause());
     }
     List<Long> left = snapshots.positions(id);
-    return !left.isEmpty() && left.get(left.size() - 1) == base;
+    return !left.isEmpty() && left.getLast() == base;
   }
 
   private interface PageAction {
@@ -274,7 +274,7 @@ final class Compactor {
         return;
       }
       action.accept(events(rows));
-      next = rows.get(rows.size() - 1).position() + 1;
+      next = rows.getLast().position() + 1;
     }
   }
 

@@ -117,7 +117,7 @@ final class Eraser implements AutoCloseable {
         break;
       }
       writing.transaction(connection -> overwrite(connection, rows));
-      next = rows.get(rows.size() - 1).position() + 1;
+      next = rows.getLast().position() + 1;
     }
   }
 

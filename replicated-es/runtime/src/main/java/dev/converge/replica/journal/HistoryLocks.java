@@ -38,7 +38,7 @@ final class HistoryLocks {
   }
 
   private synchronized void end(String key) {
-    loads.computeIfPresent(key, (same, count) -> count == 1 ? null : count - 1);
+    loads.computeIfPresent(key, (_, count) -> count == 1 ? null : count - 1);
   }
 
   /** Locks an entity for a removal; returns false if it is being loaded. */

@@ -199,7 +199,7 @@ final class IdleCompaction {
         return false;
       }
       // At any other position, the snapshot covers other rows than these.
-      long last = rows.get(rows.size() - 1).position();
+      long last = rows.getLast().position();
       StoredSnapshot snapshot =
           rule.snapshotOfAll(id).filter(it -> it.position() == last).orElse(null);
       if (snapshot == null || !savesSpace(id, snapshot, events)) {

@@ -259,7 +259,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
    */
   public void handOver(
       ReplicaId successor, Map<String, byte[]> states, Map<String, String> renamed) {
-    handOver(successor, states, renamed, connection -> 0);
+    handOver(successor, states, renamed, _ -> 0);
   }
 
   /** Works like the other overload, and begins the transaction with further statements. */
@@ -786,7 +786,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
 
   /** Runs a query whose caller cannot tell from the result that commits are missing. */
   <T> T readCurrent(String what, JournalConnections.Query<T> query) {
-    return readCurrent(what, query, result -> true);
+    return readCurrent(what, query, _ -> true);
   }
 
   /** Saves the check, a second query, for results that missing commits cannot have changed. */

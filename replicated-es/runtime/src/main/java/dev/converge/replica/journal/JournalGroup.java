@@ -52,7 +52,7 @@ public final class JournalGroup implements AutoCloseable {
   public JournalGroup(PartitionLayout layout, LongSupplier wallMillis) {
     this(
         layout,
-        new Claims((journal, connection) -> {}, /* isExclusive= */ true),
+        new Claims((_, _) -> {}, /* isExclusive= */ true),
         System::nanoTime,
         wallMillis);
   }

@@ -175,6 +175,6 @@ final class LogExport {
     if (all.isEmpty() || reader.isErased(key)) {
       return List.of();
     }
-    return all.size() > 1 ? List.of(all.get(all.size() - 1), all.get(0)) : all.subList(0, 1);
+    return all.size() > 1 ? List.of(all.getLast(), all.get(0)) : all.subList(0, 1);
   }
 }

@@ -150,7 +150,7 @@ final class LogReader {
       Map<String, long[]> runs = EntityRuns.readAll(connection, keys);
       List<String> saved = PersistenceIds.page(connection, "snapshot", keys.get(0), keys.size());
       Set<String> withSnapshot = new HashSet<>(saved);
-      String unknownFrom = saved.size() < keys.size() ? null : saved.get(saved.size() - 1);
+      String unknownFrom = saved.size() < keys.size() ? null : saved.getLast();
       Map<Long, String> owners = new TreeMap<>();
       for (int i = 0; i < keys.size() && owners.size() < PAGE; i++) {
         String key = keys.get(i);
@@ -241,7 +241,7 @@ final class LogReader {
     try (Connection connection = source.getConnection()) {
       while (true) {
         List<StoredRow> page =
-            queries.select(connection, any -> true, maxBytes - bytes, LOG_ROWS, number, next, ask);
+            queries.select(connection, _ -> true, maxBytes - bytes, LOG_ROWS, number, next, ask);
         int fit = 0;
         while (fit < page.size()
             && ((found.isEmpty() && fit == 0)
@@ -261,7 +261,7 @@ final class LogReader {
         if (good.size() < ask || found.size() >= maxRows) {
           return found;
         }
-        next = found.get(found.size() - 1).lsn();
+        next = found.getLast().lsn();
         long average = 1 + bytes / found.size();
         ask = (int) Math.min(maxRows - found.size(), 1 + (maxBytes - bytes) / average);
       }

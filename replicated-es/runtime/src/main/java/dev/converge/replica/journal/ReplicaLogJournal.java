@@ -64,12 +64,12 @@ public final class ReplicaLogJournal extends AsyncWriteJournal {
     for (AtomicWrite message : messages) {
       CompletionStage<Optional<Exception>> outcome = write(message);
       inFlight.put(message.persistenceId(), outcome);
-      outcome.whenComplete((done, error) -> inFlight.remove(message.persistenceId(), outcome));
+      outcome.whenComplete((_, _) -> inFlight.remove(message.persistenceId(), outcome));
       outcomes.add(outcome.toCompletableFuture());
     }
     return FutureConverters.asScala(
         CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
-            .thenApply(done -> outcomes.stream().map(CompletableFuture::join).toList()));
+            .thenApply(_ -> outcomes.stream().map(CompletableFuture::join).toList()));
   }
 
   private CompletionStage<Optional<Exception>> write(AtomicWrite message) {
@@ -89,7 +89,7 @@ public final class ReplicaLogJournal extends AsyncWriteJournal {
               return write.done();
             })
         .handle(
-            (done, error) -> {
+            (_, error) -> {
               if (error == null) {
                 return Optional.<Exception>empty();
               }
@@ -174,7 +174,7 @@ public final class ReplicaLogJournal extends AsyncWriteJournal {
     return query(
         inFlight
             .getOrDefault(persistenceId, database)
-            .handle((done, error) -> database)
+            .handle((_, _) -> database)
             .thenCompose(opened -> opened),
         opened ->
             Math.max(

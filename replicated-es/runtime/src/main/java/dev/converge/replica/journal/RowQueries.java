@@ -26,7 +26,7 @@ final class RowQueries {
 
   List<StoredRow> select(Connection connection, String condition, Object... values)
       throws SQLException {
-    return select(connection, any -> true, Long.MAX_VALUE, condition, values);
+    return select(connection, _ -> true, Long.MAX_VALUE, condition, values);
   }
 
   /** Returns the rows at wanted positions, up to the one that exceeds {@code maxBytes}. */
@@ -48,7 +48,7 @@ final class RowQueries {
 
   List<StoredRow> query(Connection connection, String columns, String condition, Object... values)
       throws SQLException {
-    return query(connection, columns, position -> true, Long.MAX_VALUE, condition, values);
+    return query(connection, columns, _ -> true, Long.MAX_VALUE, condition, values);
   }
 
   private List<StoredRow> query(

@@ -34,7 +34,7 @@ public final class Servers {
 
   /** Returns the source for a caller that holds one connection to PostgreSQL at a time. */
   public static DataSource single(DatabaseAddress server, SessionLimits limits) {
-    server.prepare(connection -> {});
+    server.prepare(_ -> {});
     return new Connector(
         server.url(), server.user(), server.password(), new Properties(), limits, () -> 1);
   }

@@ -109,7 +109,7 @@ public final class Housekeeping implements AutoCloseable {
    */
   public static Housekeeping start(
       Replication replication, Entities entities, Duration retention, Optional<Path> archive) {
-    return start(replication, entities, retention, archive, (key, position) -> true);
+    return start(replication, entities, retention, archive, (_, _) -> true);
   }
 
   /**

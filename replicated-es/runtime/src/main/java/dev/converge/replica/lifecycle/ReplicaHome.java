@@ -92,7 +92,7 @@ public final class ReplicaHome implements AutoCloseable {
   public static ReplicaHome open(
       Path folder, String name, boolean flushed, LongSupplier newIncarnation) {
     DatabaseLocation place = new DatabaseLocation.Folder(folder, flushed);
-    return openAlone(group -> place, name, newIncarnation);
+    return openAlone(_ -> place, name, newIncarnation);
   }
 
   /** Opens a replica's directory in a group, which the caller closes later. Internal. */

@@ -70,7 +70,7 @@ public final class LinearizableOptions {
   private final ReplicaState replicas;
   private final Map<String, EntityType<?, ?, ?>> types;
   private final Map<String, Known> members = new ConcurrentHashMap<>();
-  private volatile Consumer<String> ask = member -> {};
+  private volatile Consumer<String> ask = _ -> {};
 
   /** The types in which any of the {@link #members} differs, so that commands test only this. */
   private volatile Set<String> disputed = Set.of();
@@ -156,7 +156,7 @@ public final class LinearizableOptions {
       stored = next;
       log.putState(STATE, CborRecords.write(next))
           .whenComplete(
-              (done, error) -> {
+              (_, error) -> {
                 if (error != null) {
                   stored = null;
                 }

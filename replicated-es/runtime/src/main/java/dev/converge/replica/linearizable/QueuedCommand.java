@@ -33,7 +33,7 @@ public final class QueuedCommand {
     this.execution = execution;
     if (isOfActor()) {
       // An actor that stops cancels its command, and must not keep the entity.
-      result.whenComplete((answer, error) -> cancelRunning());
+      result.whenComplete((_, _) -> cancelRunning());
     }
   }
 

@@ -109,7 +109,7 @@ public final class Sequencer {
             : new EntityMsg.Run(
                 ((EntityMsg.Run) write).command(), request, response, write.progress()));
     runtime.backlog().add(1);
-    response.whenComplete((answer, error) -> runtime.backlog().finish(1));
+    response.whenComplete((_, _) -> runtime.backlog().finish(1));
     return response;
   }
 
@@ -122,7 +122,7 @@ public final class Sequencer {
         lane.waiting.add(command);
         turn = nextTurn(key, lane);
         if (turn == null) {
-          command.result.exceptionally(timeout -> withdraw(lane, command));
+          command.result.exceptionally(_ -> withdraw(lane, command));
         }
       }
     } catch (EntityUnavailableException e) {
@@ -145,7 +145,7 @@ public final class Sequencer {
     } else if (lane != null && lane.size() > runtime.directory().maxWaiting) {
       throw WaitingLimit.exceeded(key);
     }
-    return lanes.computeIfAbsent(key, entity -> new Lane());
+    return lanes.computeIfAbsent(key, _ -> new Lane());
   }
 
   private synchronized @Nullable EntityAnswer<Object> withdraw(Lane lane, QueuedCommand command) {
@@ -193,7 +193,7 @@ public final class Sequencer {
     if (yields) {
       end.rivals()
           .await(runtime, key, end.round())
-          .whenComplete((done, timeout) -> resume(key, lane, () -> lane.isYielding = false));
+          .whenComplete((_, _) -> resume(key, lane, () -> lane.isYielding = false));
     }
   }
 

@@ -196,15 +196,15 @@ final class Turn {
 
   private void confirm(Round round) {
     if (hasPassedBarrier || !round.firstEvents().isEmpty()) {
-      then(runtime.awaitFinal(round.time(), null), reached -> judge(round));
+      then(runtime.awaitFinal(round.time(), null), _ -> judge(round));
       return;
     }
     var allCallers =
         CompletableFuture.allOf(
             commands.stream().map(it -> it.caller).toArray(CompletableFuture[]::new));
     then(
-        FinalReads.barrier(runtime, allCallers, obstacle -> {}),
-        passed -> {
+        FinalReads.barrier(runtime, allCallers, _ -> {}),
+        _ -> {
           hasPassedBarrier = true;
           if (isUndisturbed(round)) {
             confirm(round);
@@ -215,7 +215,7 @@ final class Turn {
   }
 
   private void confirm(EntityErasedException erased) {
-    then(FinalReads.awaitFinal(runtime, key, erased, null), reached -> fail(erased));
+    then(FinalReads.awaitFinal(runtime, key, erased, null), _ -> fail(erased));
   }
 
   /** Returns whether the entity has no event that the round has not seen or written. */

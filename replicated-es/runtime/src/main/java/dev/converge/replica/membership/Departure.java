@@ -33,10 +33,10 @@ record Departure(
     context.later(limit, () -> done.complete(null));
     context.then(
         member.reopening().leave(),
-        stored -> {
+        _ -> {
           VersionVector own =
               VersionVector.empty().with(context.self(), context.log.held().get(context.self()));
-          context.then(confirmations.await(0, own, limit, true), held -> announce(), this::giveUp);
+          context.then(confirmations.await(0, own, limit, true), _ -> announce(), this::giveUp);
         },
         this::giveUp);
   }

@@ -233,7 +233,7 @@ final class Incarnation {
     context.run(
         () -> {
           peers.start();
-          formerWatermark.filter(it -> stored.isPresent()).ifPresent(context.clock::observe);
+          formerWatermark.filter(_ -> stored.isPresent()).ifPresent(context.clock::observe);
           clock.start();
           if (lost != null && found != DiskCheck.Finding.UNSURE) {
             losses.add(lost, true);
@@ -325,7 +325,7 @@ final class Incarnation {
         // Commits after the writes that were already submitted.
         context.log.putState(
             BootstrapDriver.STATE, new Bootstrap.Durable(null, null, true).encode()),
-        stored -> {
+        _ -> {
           if (context.log.held().get(context.self()) > 0) {
             over(0);
           } else {
@@ -383,10 +383,10 @@ final class Incarnation {
             // A watermark of zero after that row would contradict the one that the record implies.
             context.then(
                 context.log.promise(context.clock.now()),
-                stored -> formed(durable, found),
-                error -> formed(durable, found));
+                _ -> formed(durable, found),
+                _ -> formed(durable, found));
           },
-          error -> context.later(Duration.ofMillis(500), () -> formed(durable, found)));
+          _ -> context.later(Duration.ofMillis(500), () -> formed(durable, found)));
       return;
     }
     boolean isNew = record != null && context.log.promise().time().compareTo(record.time()) < 0;
@@ -473,7 +473,7 @@ final class Incarnation {
     end(MembershipContext.over().getMessage());
     context.then(
         context.log.putState(LostEventRecovery.OVER, LostEventRecovery.over(after)),
-        stored -> comeBack(),
+        _ -> comeBack(),
         error -> {
           LOG.warn(
               "cannot store the end of incarnation {}; retrying: {}",
@@ -493,12 +493,12 @@ final class Incarnation {
   private void restart(String state, byte[] choice, Runnable onStored) {
     context.then(
         context.log.putState(state, choice),
-        stored -> {
+        _ -> {
           onStored.run();
           succeeded.complete(true);
           comeBack();
         },
-        error -> context.later(Duration.ofMillis(500), () -> restart(state, choice, onStored)));
+        _ -> context.later(Duration.ofMillis(500), () -> restart(state, choice, onStored)));
   }
 
   private void end(@Nullable String why) {
@@ -523,8 +523,8 @@ final class Incarnation {
     Duration wait = member != null && member.isAlone() ? Duration.ZERO : UNTIL_OTHERS_NOTICE;
     context.then(
         disk.lostCommits(),
-        stored -> context.later(wait, this::comeBack),
-        error -> {
+        _ -> context.later(wait, this::comeBack),
+        _ -> {
           over = false;
           context.later(Duration.ofMillis(500), this::lostCommits);
         });

@@ -49,7 +49,7 @@ final class MajorityWatch {
       lastAbleAt = context.nanos();
     }
     // The delay lets a member with an outdated replica set learn the present one.
-    note = found.filter(it -> context.nanos() - lastAbleAt > context.settings.patience().toNanos());
+    note = found.filter(_ -> context.nanos() - lastAbleAt > context.settings.patience().toNanos());
   }
 
   private Optional<String> lostJournals(boolean mayVote) {

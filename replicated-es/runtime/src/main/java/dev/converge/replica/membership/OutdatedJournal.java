@@ -95,7 +95,7 @@ final class OutdatedJournal {
                 ask(voter, able);
               }
             },
-            error -> ask(voter, able));
+            _ -> ask(voter, able));
       }
     }
   }
@@ -114,7 +114,7 @@ final class OutdatedJournal {
                 .link
                 .hasSameRow(witness.getKey().name(), voter, row)
                 .thenCombine(context.link.hasSameRow(voter.name(), voter, row), Boolean::logicalXor)
-                .exceptionally(unknown -> false); // a witness that is down stops nobody
+                .exceptionally(_ -> false); // a witness that is down stops nobody
         hasForked = hasForked.thenCombine(differs, Boolean::logicalOr);
       }
     }
@@ -129,7 +129,7 @@ final class OutdatedJournal {
           asked.remove(voter);
           responded(voter, response, able);
         },
-        error -> asked.remove(voter));
+        _ -> asked.remove(voter));
   }
 
   private void responded(ReplicaId voter, byte[] response, Set<ReplicaId> able) {

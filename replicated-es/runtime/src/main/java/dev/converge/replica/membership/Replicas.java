@@ -141,7 +141,7 @@ public final class Replicas implements ReplicaState {
             new Departure(context, member, incarnation.confirmations(), done).start(limit);
           }
         });
-    return done.exceptionally(ended -> null);
+    return done.exceptionally(_ -> null);
   }
 
   /** Records a clean shutdown and stops. Call it after all writers have stopped. */
@@ -152,7 +152,7 @@ public final class Replicas implements ReplicaState {
         () ->
             context.then(
                 incarnation.disk().closing(),
-                stored -> {
+                _ -> {
                   context.end();
                   closed.complete(null);
                 },
@@ -313,7 +313,7 @@ public final class Replicas implements ReplicaState {
 
   @Override
   public CompletionStage<List<ReplicaId>> heldBackBy() {
-    return status().thenApply(Replicas::awaited).exceptionally(ended -> List.of());
+    return status().thenApply(Replicas::awaited).exceptionally(_ -> List.of());
   }
 
   private static List<ReplicaId> awaited(ReplicasStatus now) {
@@ -421,7 +421,7 @@ public final class Replicas implements ReplicaState {
     ReplicaSet set = set();
     CompletionStage<Void> done =
         set != null && set.voters().size() > 2
-            ? majorityHolds(limit).thenCompose(held -> catchUp(limit))
+            ? majorityHolds(limit).thenCompose(_ -> catchUp(limit))
             : catchUp(limit);
     return done.exceptionallyCompose(
         error ->
@@ -616,7 +616,7 @@ public final class Replicas implements ReplicaState {
         .map(Membership::of)
         .filter(membership -> membership.set().members().size() == 1)
         .ifPresent(
-            membership -> {
+            _ -> {
               throw alone(log.self());
             });
     return log.putState(

@@ -39,23 +39,23 @@ final class RequestHandlers {
   }
 
   void register() {
-    context.link.onAsk(MajorityReads.TOPIC, (from, body) -> held());
+    context.link.onAsk(MajorityReads.TOPIC, (_, _) -> held());
     context.link.onAsk(
         ReadBarrier.TOPIC,
-        (from, body) -> ifActive(now -> ReadBarrier.respond(context, now, body)));
+        (_, body) -> ifActive(now -> ReadBarrier.respond(context, now, body)));
     context.link.onAsk(
-        BarrierRelay.TOPIC, (from, body) -> ifActive(now -> BarrierRelay.respond(context, body)));
-    context.link.onAsk(Succession.TOPIC, (from, body) -> ifActive(this::sponsor));
+        BarrierRelay.TOPIC, (_, body) -> ifActive(_ -> BarrierRelay.respond(context, body)));
+    context.link.onAsk(Succession.TOPIC, (_, _) -> ifActive(this::sponsor));
     context.link.onAsk(
-        FinalityRequests.TOPIC, (from, body) -> ifActive(now -> requestWatermark(now, body, null)));
+        FinalityRequests.TOPIC, (_, body) -> ifActive(now -> requestWatermark(now, body, null)));
     context.link.onAsk(
         FinalityRequests.URGENT_TOPIC,
         (from, body) -> ifActive(now -> requestWatermark(now, body, from.name())));
     context.link.onAsk(
         Floors.STATE,
-        (from, body) -> ifActive(now -> CompletableFuture.completedFuture(now.stableHistory())));
+        (_, _) -> ifActive(now -> CompletableFuture.completedFuture(now.stableHistory())));
     for (AutoRetirement.Action action : AutoRetirement.Action.values()) {
-      context.link.onAsk(action.topic, (from, body) -> overdue(action));
+      context.link.onAsk(action.topic, (_, _) -> overdue(action));
     }
     context.link.onAsk(
         Resumption.TOPIC,
@@ -63,13 +63,13 @@ final class RequestHandlers {
     context.link.onAsk(
         Reopening.TOPIC,
         (from, body) -> tell(now -> now.askedToReopen(from, Resumption.epochOf(body))));
-    context.link.onAsk(Departure.TOPIC, (from, body) -> tell(now -> now.leaves(from)));
+    context.link.onAsk(Departure.TOPIC, (from, _) -> tell(now -> now.leaves(from)));
     context.link.onAsk(JoinCodec.JOIN, this::join);
     context.link.onAsk(
         JoinCodec.EXPORT, (from, body) -> ifActive(now -> now.admissions().export(from, body)));
     context.link.onAsk(
         JoinCodec.FORMER,
-        (from, body) ->
+        (_, body) ->
             ifActive(
                 now ->
                     now.admissions()
@@ -79,7 +79,7 @@ final class RequestHandlers {
 
   private CompletionStage<byte[]> held() {
     return ifActive(
-        now ->
+        _ ->
             CompletableFuture.completedFuture(
                 MajorityReads.encode(context.self(), context.log.held())));
   }

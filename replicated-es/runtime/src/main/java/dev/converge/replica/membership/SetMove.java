@@ -82,7 +82,7 @@ final class SetMove {
     if (destinationIn(context.log).exists() && !Replicas.isOver(context.log)) {
       context.log.putState(STATE, encode(SetName.NONE)); // a crash has interrupted the move
     }
-    context.link.onAsk(LinkSide.BETWEEN_SETS, (from, body) -> stays());
+    context.link.onAsk(LinkSide.BETWEEN_SETS, (_, _) -> stays());
   }
 
   private CompletionStage<byte[]> stays() {
@@ -165,7 +165,7 @@ final class SetMove {
     String peer = List.copyOf(reachable.keySet()).get(context.random.nextInt(reachable.size()));
     context.then(
         context.link.ask(peer, LinkSide.BETWEEN_SETS, new byte[0], context.settings.patience()),
-        stays -> store(destination, condition, done),
+        _ -> store(destination, condition, done),
         error -> fail(peer + " did not agree (" + error.getMessage() + ")", done));
   }
 
@@ -178,7 +178,7 @@ final class SetMove {
         "{} is leaving its replica set to join the one founded by {}", context.self(), destination);
     context.then(
         context.log.putState(STATE, encode(destination)),
-        stored -> {
+        _ -> {
           end.run();
           done.complete(null);
         },

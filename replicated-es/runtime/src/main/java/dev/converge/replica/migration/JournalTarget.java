@@ -200,12 +200,12 @@ public final class JournalTarget<E, S> implements MigrationTarget<E> {
       return database
           .write(type.key(id), fresh)
           .whenComplete(
-              (done, error) -> {
+              (_, error) -> {
                 if (error != null) {
                   present = null; // what is stored is read again
                 }
               })
-          .thenApply(done -> fresh.size());
+          .thenApply(_ -> fresh.size());
     }
   }
 

@@ -103,7 +103,7 @@ public final class Migration<E> {
         report = entity(id, report, progress);
         progress.done(id);
       }
-      last = ids.get(ids.size() - 1);
+      last = ids.getLast();
     }
   }
 

@@ -114,7 +114,7 @@ public final class ReplicatedMigration<E> {
           journal,
           prefix,
           id -> {
-            if (replicas.computeIfAbsent(id.replica(), name -> journal) != journal) {
+            if (replicas.computeIfAbsent(id.replica(), _ -> journal) != journal) {
               throw new MigrationException(
                   "two of the journals have rows of replica '"
                       + id.replica()
@@ -141,7 +141,7 @@ public final class ReplicatedMigration<E> {
                                 + "' is not TYPE|ID|REPLICA; migrate it as an ordinary entity, or exclude it by the prefix",
                             null)));
       }
-      page = journal.persistenceIds(prefix, page.get(page.size() - 1), IDS);
+      page = journal.persistenceIds(prefix, page.getLast(), IDS);
     }
   }
 

@@ -105,7 +105,7 @@ final class Fetches {
   /** Requests these rows from the peer until they are held or the peer is lost. */
   void goal(String peer, VersionVector upTo) {
     goals.merge(peer, upTo, VersionVector::merge);
-    upTo.forEach((origin, lsn) -> wants.remove(origin));
+    upTo.forEach((origin, _) -> wants.remove(origin));
   }
 
   /** Gives the other peers time to connect, and to send their logs, after the first has done so. */
@@ -190,7 +190,7 @@ final class Fetches {
     VersionVector given = receiver.given();
     Map<ReplicaId, Target> targets = new TreeMap<>();
     sources.forEach(
-        (peer, source) -> {
+        (_, source) -> {
           if (!given.covers(source.held())) {
             source
                 .held()
@@ -225,7 +225,7 @@ final class Fetches {
   }
 
   private Want wantOf(ReplicaId origin) {
-    return wants.computeIfAbsent(origin, o -> new Want());
+    return wants.computeIfAbsent(origin, _ -> new Want());
   }
 
   private void want(
@@ -278,7 +278,7 @@ final class Fetches {
     long upTo = Math.min(target.upTo(), receiver.firstBehind(origin, end) - 1);
     upTo = Math.min(upTo, end + (isOrigin ? maxRows : Math.min(maxRows, want.pageRows)));
     Map<ReplicaId, PeerMessage.Range> request =
-        requests.computeIfAbsent(peer, p -> new TreeMap<>());
+        requests.computeIfAbsent(peer, _ -> new TreeMap<>());
     if (request.size() < MAX_LOGS) {
       request.put(origin, new PeerMessage.Range(end, upTo));
       want.notBefore = now + pause(want.attempts);

@@ -128,7 +128,7 @@ final class LogReceiver {
         give(from, decoded, BatchMark.following(decoded));
       } else {
         Early waits = new Early(row, from, bytes, BatchMark.following(decoded));
-        early.computeIfAbsent(row.origin(), o -> new TreeMap<>()).put(row.lsn(), waits);
+        early.computeIfAbsent(row.origin(), _ -> new TreeMap<>()).put(row.lsn(), waits);
         earlyBytes += bytes;
         earlyRows++;
       }
@@ -158,7 +158,7 @@ final class LogReceiver {
     }
     given = given.with(row.origin(), row.lsn());
     if (following > 0) {
-      incomplete.computeIfAbsent(row.origin(), origin -> new ArrayList<>()).add(row);
+      incomplete.computeIfAbsent(row.origin(), _ -> new ArrayList<>()).add(row);
       return;
     }
     List<LogRow> first = incomplete.isEmpty() ? null : incomplete.remove(row.origin());

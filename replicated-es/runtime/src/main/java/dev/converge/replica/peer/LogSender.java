@@ -284,7 +284,7 @@ final class LogSender {
   }
 
   private void send(List<LogRow> chunk, long now) {
-    long upTo = chunk.get(chunk.size() - 1).lsn();
+    long upTo = chunk.getLast().lsn();
     long size = RowSize.of(chunk);
     bytes += size;
     rows += chunk.size();
@@ -293,8 +293,8 @@ final class LogSender {
     underWay.add(new Sent(upTo, size, chunk.size(), now, used));
     next = upTo + 1;
     boolean mayFill = used >= minWindows(); // only then is it worth decoding the row
-    batchEnd = mayFill ? upTo + BatchMark.following(chunk.get(chunk.size() - 1)) : 0;
-    if (!page.isEmpty() && page.get(page.size() - 1).lsn() <= upTo) {
+    batchEnd = mayFill ? upTo + BatchMark.following(chunk.getLast()) : 0;
+    if (!page.isEmpty() && page.getLast().lsn() <= upTo) {
       page = List.of();
     }
   }

@@ -374,7 +374,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
     public void store(List<LogRow> rows, Consumer<@Nullable Throwable> then) {
       log.store(rows)
           .whenComplete(
-              (nothing, error) ->
+              (_, error) ->
                   input(
                       () -> {
                         tellCommitted();
@@ -475,7 +475,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
   public Map<String, PeerClock> clocks() {
     Map<String, PeerClock> now = new HashMap<>(clocks);
     long monotonic = monotonicMillis.getAsLong();
-    now.replaceAll((peer, clock) -> clock.after(monotonic));
+    now.replaceAll((_, clock) -> clock.after(monotonic));
     return now;
   }
 
@@ -549,7 +549,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
   public CompletionStage<byte[]> ask(String peer, String topic, byte[] body, Duration limit) {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     asked.add(answer);
-    answer.whenComplete((response, error) -> asked.remove(answer));
+    answer.whenComplete((_, _) -> asked.remove(answer));
     if (closed) {
       failRequests();
     } else {

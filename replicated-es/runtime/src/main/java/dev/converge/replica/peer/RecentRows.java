@@ -79,7 +79,7 @@ final class RecentRows {
       }
       row = bare(added);
     }
-    Log log = logs.computeIfAbsent(row.origin(), o -> new Log());
+    Log log = logs.computeIfAbsent(row.origin(), _ -> new Log());
     if (log.size() > 0 && row.lsn() != log.first + log.size()) {
       // Not what a log does; better to ask the database than to be wrong.
       forget(row.origin(), log);

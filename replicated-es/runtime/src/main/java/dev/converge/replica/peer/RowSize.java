@@ -14,14 +14,14 @@ final class RowSize {
   static long of(LogRow row) {
     LogEntry entry = row.entry();
     long[] size = {FIXED};
-    row.after().forEach((origin, lsn) -> size[0] += ENTRY);
+    row.after().forEach((_, _) -> size[0] += ENTRY);
     if (entry instanceof LogEntry.Event event) {
       return size[0] + event.key().length() + event.encoded().length;
     }
     if (entry instanceof LogEntry.Join join) {
       return size[0] + join.encoded().length;
     }
-    ((LogEntry.Floor) entry).seen().forEach((origin, lsn) -> size[0] += ENTRY);
+    ((LogEntry.Floor) entry).seen().forEach((_, _) -> size[0] += ENTRY);
     return size[0];
   }
 

@@ -66,7 +66,7 @@ final class Login {
   Optional<String> option(String name) {
     return options.stream()
         .filter(option -> option.startsWith(name + "="))
-        .reduce((first, last) -> last)
+        .reduce((_, last) -> last)
         .map(option -> URLDecoder.decode(option.substring(name.length() + 1), UTF_8));
   }
 

@@ -94,7 +94,7 @@ final class ServerWatch {
   }
 
   static ServerWatch of(Login login) {
-    return ALL.computeIfAbsent(login.user() + " " + login.shown(), key -> new ServerWatch());
+    return ALL.computeIfAbsent(login.user() + " " + login.shown(), _ -> new ServerWatch());
   }
 
   Connection open(Login login) throws SQLException {

@@ -122,7 +122,7 @@ final class FeedServices {
 
   private static <Q, R> Service<Request<Q>, Response<R>> service(
       String name, Delivery delivery, Wire<Q> request, Wire<R> response) {
-    return dependent(name, delivery, request, any -> response);
+    return dependent(name, delivery, request, _ -> response);
   }
 
   private static <Q, R> Service<Request<Q>, Response<R>> dependent(
@@ -145,7 +145,7 @@ final class FeedServices {
 
   private void start() {
     members.start(() -> polls.forEach(Runnable::run));
-    serve(STATUS, (member, none) -> completedFuture(Empty.VALUE));
+    serve(STATUS, (_, _) -> completedFuture(Empty.VALUE));
     serve(PROGRESS, this::progress);
     serve(
         FINALITY,
@@ -153,9 +153,9 @@ final class FeedServices {
           member.requestFinality(time);
           return completedFuture(Empty.VALUE);
         });
-    serve(HELD_BACK, (member, none) -> member.heldBackBy());
-    serve(UNREACHABLE, (member, none) -> member.unreachable());
-    serve(TYPES, (member, none) -> member.feed().differingTypes());
+    serve(HELD_BACK, (member, _) -> member.heldBackBy());
+    serve(UNREACHABLE, (member, _) -> member.unreachable());
+    serve(TYPES, (member, _) -> member.feed().differingTypes());
     serve(PAGE, (member, it) -> member.feed().rows(it.from(), it.limit()).thenApply(Batch::page));
     serve(END, (member, isCounted) -> isCounted ? member.feed().countedEnd() : member.feed().end());
     serve(SLICE, FeedServices::slice);
@@ -219,7 +219,7 @@ final class FeedServices {
     check.run();
     return poll.completeOnTimeout(false, PartitionCalls.POLL.toMillis(), TimeUnit.MILLISECONDS)
         .thenApplyAsync(
-            ended -> {
+            _ -> {
               polls.remove(check);
               if (!isOpen.getAsBoolean()) {
                 throw new PartitionUnavailableException(number, "it closed during the request");

@@ -225,7 +225,7 @@ public final class PartitionCalls {
   private <Q, R> CompletionStage<R> send(int partition, Service<Q, R> service, Q request) {
     Map<String, String> trace = new HashMap<>();
     W3CTraceContextPropagator.getInstance()
-        .inject(Context.current(), trace, (same, name, value) -> trace.put(name, value));
+        .inject(Context.current(), trace, (_, name, value) -> trace.put(name, value));
     Header header =
         new Header(service.delivery() != Delivery.ONCE, knownReplicas.get(partition), trace);
     BinaryWriter out = service.request().write(HEADER.write(new BinaryWriter(), header), request);

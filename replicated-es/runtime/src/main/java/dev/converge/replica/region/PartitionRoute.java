@@ -64,6 +64,6 @@ record PartitionRoute(PartitionCalls calls, int number) {
       return Failures.attempt(remote);
     }
     return Failures.attempt(() -> local.apply(open.get().entities().own()))
-        .whenComplete((result, error) -> hold.close());
+        .whenComplete((_, _) -> hold.close());
   }
 }

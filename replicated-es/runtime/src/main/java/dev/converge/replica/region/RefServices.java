@@ -132,35 +132,35 @@ final class RefServices<C, E, S> {
         serve(
             "entity-get/1",
             REPEATABLE,
-            type -> Wire.of(Get.class, DURATION.nullableAt("limit")),
+            _ -> Wire.of(Get.class, DURATION.nullableAt("limit")),
             TypeWire::answers,
             (ref, it) -> ref.get(it.level(), it.limit()));
     getLinearizable =
         serve(
             "entity-get-linearizable/1",
             POLL,
-            type -> Wire.of(Get.class, DURATION.nullableAt("limit")),
+            _ -> Wire.of(Get.class, DURATION.nullableAt("limit")),
             TypeWire::answers,
             (ref, it) -> ref.get(ReadLevel.linearizable(), it.limit()));
     history =
         serve(
             "entity-history/1",
             REPEATABLE,
-            type -> Wire.of(History.class),
+            _ -> Wire.of(History.class),
             TypeWire::histories,
             (ref, it) -> ref.history(it.from(), it.limit(), it.maxBytes()));
     eventFinal =
         serve(
             "entity-event-final/1",
             POLL,
-            type -> Wire.of(EventFinal.class),
+            _ -> Wire.of(EventFinal.class),
             type -> type.outcomes().optional(),
             (ref, it) -> ref.awaitFinal(it.event(), it.limit()));
     versionFinal =
         serve(
             "entity-version-final/1",
             POLL,
-            type -> Wire.of(VersionFinal.class),
+            _ -> Wire.of(VersionFinal.class),
             TypeWire::answers,
             (ref, it) -> ref.awaitFinal(it.version(), it.limit()));
     outcome =
@@ -180,14 +180,14 @@ final class RefServices<C, E, S> {
         serve(
             "entity-conflicts/1",
             REPEATABLE,
-            type -> EMPTY,
+            _ -> EMPTY,
             type -> type.conflicts().list(),
-            (ref, none) -> ref.conflicts());
+            (ref, _) -> ref.conflicts());
     change =
         serve(
             "entity-change/1",
             POLL,
-            type -> EntityVersion.WIRE,
+            _ -> EntityVersion.WIRE,
             type -> type.answers().optional(),
             this::changeAfter);
     tell =
@@ -195,7 +195,7 @@ final class RefServices<C, E, S> {
             "entity-tell/1",
             ONCE,
             type -> type.relay().groups(),
-            type -> ReplyRelay.RESULTS,
+            _ -> ReplyRelay.RESULTS,
             (ref, it) -> it.relay().run(ref, it.commands(), calls.executor()));
     queues = new CommandQueues<>(maxWaiting, calls.executor());
   }
@@ -293,7 +293,7 @@ final class RefServices<C, E, S> {
             new Flow.Subscriber<>() {
               @Override
               public void onSubscribe(Flow.Subscription subscription) {
-                change.whenComplete((answer, error) -> subscription.cancel());
+                change.whenComplete((_, _) -> subscription.cancel());
                 subscription.request(Long.MAX_VALUE);
               }
 
@@ -316,6 +316,6 @@ final class RefServices<C, E, S> {
             });
     // A read says why the subscription ended, in the terms of the API.
     return change.exceptionallyCompose(
-        error -> ref.get(ReadLevel.local(), null).thenApply(Optional::of));
+        _ -> ref.get(ReadLevel.local(), null).thenApply(Optional::of));
   }
 }

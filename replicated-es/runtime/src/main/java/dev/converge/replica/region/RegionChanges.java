@@ -82,13 +82,13 @@ final class RegionChanges {
                     null));
         return;
       }
-      watch = (Watch<S>) watches.computeIfAbsent(ref.key(), key -> created);
+      watch = (Watch<S>) watches.computeIfAbsent(ref.key(), _ -> created);
       abandoned.remove(watch);
       watch.advance(present);
       watch.feeds.add(feed);
       feed.offer(watch.latest);
     }
-    feed.ended().whenComplete((done, error) -> leave(watch, feed));
+    feed.ended().whenComplete((_, _) -> leave(watch, feed));
     if (watch == created) {
       watch.subscription.start();
     }

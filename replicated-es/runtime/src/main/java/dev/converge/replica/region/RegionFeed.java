@@ -96,8 +96,8 @@ public final class RegionFeed implements FeedSource {
   @Override
   public CompletionStage<Batch> rows(FeedCursor from, int limit) {
     return all(RegionReplica::refresh)
-        .thenCompose(known -> following(finalTime.current()))
-        .thenCompose(current -> page(view(), from, limit))
+        .thenCompose(_ -> following(finalTime.current()))
+        .thenCompose(_ -> page(view(), from, limit))
         .thenApply(page -> new Batch(page, id -> replicas.get(layout.partitionOf(id))));
   }
 
@@ -133,14 +133,14 @@ public final class RegionFeed implements FeedSource {
       }
     }
     return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> fetched);
+        .thenApply(_ -> fetched);
   }
 
   @Override
   public CompletionStage<FeedCursor> end() {
     return all(RegionReplica::refresh)
-        .thenCompose(known -> following(finalTime.caughtUp()))
-        .thenCompose(caughtUp -> endOf(view()));
+        .thenCompose(_ -> following(finalTime.caughtUp()))
+        .thenCompose(_ -> endOf(view()));
   }
 
   private CompletionStage<FeedCursor> endOf(MergedRows.View view) {
@@ -160,7 +160,7 @@ public final class RegionFeed implements FeedSource {
 
   @Override
   public CompletionStage<List<? extends LowestFinalTime.Member>> progress() {
-    return all(RegionReplica::refresh).thenApply(known -> replicas);
+    return all(RegionReplica::refresh).thenApply(_ -> replicas);
   }
 
   @Override

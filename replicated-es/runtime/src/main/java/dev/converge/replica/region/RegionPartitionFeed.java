@@ -38,7 +38,7 @@ final class RegionPartitionFeed implements FeedSource {
   public CompletionStage<Batch> rows(FeedCursor from, int limit) {
     return replica
         .page(from, limit)
-        .thenApply(page -> new Batch(isStamped() ? scope.stamp(page) : page, id -> replica));
+        .thenApply(page -> new Batch(isStamped() ? scope.stamp(page) : page, _ -> replica));
   }
 
   @Override
@@ -58,7 +58,7 @@ final class RegionPartitionFeed implements FeedSource {
 
   @Override
   public CompletionStage<List<? extends LowestFinalTime.Member>> progress() {
-    return replica.refresh().thenApply(known -> List.of(replica));
+    return replica.refresh().thenApply(_ -> List.of(replica));
   }
 
   @Override

@@ -120,8 +120,8 @@ final class RegionRef<C, E, S> implements Guardable<C, E, S>, OrderedRef<C> {
           EntityRef<C, E, S> ref = here.get(type, id);
           List<CompletableFuture<?>> ended = new ArrayList<>();
           for (Queued<C> queued : group) {
-            ref.run(queued.command()).whenComplete((answer, error) -> queued.end(error));
-            ended.add(queued.done().exceptionally(error -> false));
+            ref.run(queued.command()).whenComplete((_, error) -> queued.end(error));
+            ended.add(queued.done().exceptionally(_ -> false));
           }
           return CompletableFuture.allOf(ended.toArray(CompletableFuture<?>[]::new));
         },
@@ -182,7 +182,7 @@ final class RegionRef<C, E, S> implements Guardable<C, E, S>, OrderedRef<C> {
       write(services.runIf, new RunIf<>(expected, command, options), options)
           .thenAccept(attempt -> next(attempt, expected == null))
           .whenComplete(
-              (done, error) -> {
+              (_, error) -> {
                 if (error != null) {
                   result.completeExceptionally(error);
                 }

@@ -127,7 +127,7 @@ final class RegionReplica implements FeedReplica, FeedPartition {
     synchronized (this) {
       readers++;
     }
-    wait.whenComplete((done, error) -> leave());
+    wait.whenComplete((_, _) -> leave());
     progress.start();
   }
 

@@ -115,12 +115,12 @@ final class RegionView implements PartitionView {
         (host, it) -> host.erase(types.apply(it.type()), it.id(), it.reason(), it.options()));
     serve(calls, REPAIR, (host, it) -> host.repair(types.apply(it.type()), it.id(), it.node()));
     serve(calls, STATE_HASH, (host, it) -> host.stateHash(types.apply(it.type()), it.id()));
-    serve(calls, CONFLICTED, (host, none) -> host.conflicted());
-    serve(calls, FINAL_TIME, (host, none) -> host.finalTime());
+    serve(calls, CONFLICTED, (host, _) -> host.conflicted());
+    serve(calls, FINAL_TIME, (host, _) -> host.finalTime());
     serve(
         calls,
         SESSION,
-        (host, it) -> host.awaitSession(it.token(), it.limit()).thenApply(reached -> Empty.VALUE));
+        (host, it) -> host.awaitSession(it.token(), it.limit()).thenApply(_ -> Empty.VALUE));
   }
 
   private static <Q, R> void serve(

@@ -74,7 +74,7 @@ public final class CommandQueues<C> {
       String key, List<Queued<C>> group, Function<List<Queued<C>>, CompletionStage<?>> send) {
     Failures.attempt(() -> send.apply(group).thenRun(() -> {}))
         .whenComplete(
-            (sent, error) -> {
+            (_, error) -> {
               if (error != null) {
                 group.forEach(queued -> queued.end(error));
               }

@@ -20,7 +20,7 @@ public record ErrorMapping(Wire<Optional<Throwable>> outcome, Lost lost) {
   /** The translation of a failure of the call itself, such as a timeout or a lost host. */
   @FunctionalInterface
   public interface Lost {
-    Lost UNCHANGED = (service, partition, cause) -> cause;
+    Lost UNCHANGED = (_, _, cause) -> cause;
 
     Throwable map(Service<?, ?> service, int partition, Throwable cause);
   }

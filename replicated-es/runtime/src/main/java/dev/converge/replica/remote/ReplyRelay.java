@@ -179,12 +179,12 @@ public final class ReplyRelay<C> {
       ended[recordings.size()] =
           Failures.attempt(
                   () -> ref.run(codecs.decodeRecording(encoded, onUnknownProperty, recording)))
-              .handle((answer, error) -> recording.end(error))
+              .handle((_, error) -> recording.end(error))
               .toCompletableFuture();
       recordings.add(recording);
     }
     return CompletableFuture.allOf(ended)
-        .thenApplyAsync(all -> recordings.stream().map(Recording::result).toList(), executor);
+        .thenApplyAsync(_ -> recordings.stream().map(Recording::result).toList(), executor);
   }
 
   private record Recorded(int address, JavaType messages, Object message) {}

@@ -53,7 +53,7 @@ public record Service<Q, R>(
   /** Declares a service with the default timeout, whose callers get only an error's message. */
   public static <Q, R> Service<Q, R> of(
       String name, Delivery delivery, Wire<Q> request, Wire<R> response) {
-    return dependent(name, delivery, request, any -> response);
+    return dependent(name, delivery, request, _ -> response);
   }
 
   /** Like {@link #of}, for a response that can be read only with its request. */
@@ -102,7 +102,7 @@ public record Service<Q, R>(
       Region.Request call, Executor executor, Handler<Q, R> handler) {
     return CompletableFuture.completedFuture(call)
         .<Supplier<byte[]>>thenComposeAsync(
-            same -> {
+            _ -> {
               Q value = request.decode(call.bytes());
               return handler.handle(call, value).thenApply(result -> () -> encode(value, result));
             },

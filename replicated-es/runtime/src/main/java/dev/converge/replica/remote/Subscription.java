@@ -77,8 +77,8 @@ public final class Subscription implements AutoCloseable {
     if (continues()) {
       // The stage also catches an Error, which would otherwise end the polls for good.
       CompletableFuture.completedFuture(subscriber)
-          .thenCompose(it -> it.poll().thenApply(result -> true))
-          .whenCompleteAsync((done, error) -> polled(succeededAt, error), scheduler);
+          .thenCompose(it -> it.poll().thenApply(_ -> true))
+          .whenCompleteAsync((_, error) -> polled(succeededAt, error), scheduler);
     }
   }
 

@@ -132,7 +132,7 @@ public record Wire<T>(BiConsumer<BinaryWriter, T> writer, Function<BinaryReader,
 
   /** Returns the format of a value that takes no bytes. */
   public static <T> Wire<T> constant(T value) {
-    return new Wire<>((out, same) -> {}, in -> value);
+    return new Wire<>((_, _) -> {}, _ -> value);
   }
 
   /** Returns the format of a sealed type: a byte that selects the case, and then its value. */

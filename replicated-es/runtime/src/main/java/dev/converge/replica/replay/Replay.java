@@ -205,7 +205,7 @@ public final class Replay<S, E> {
     List<ReplicatedEvent<E>> sorted = new ArrayList<>(events);
     sorted.sort(Comparator.comparing(ReplicatedEvent::dot));
     sorted.forEach(
-        event -> queues.computeIfAbsent(event.replica(), id -> new ArrayDeque<>()).add(event));
+        event -> queues.computeIfAbsent(event.replica(), _ -> new ArrayDeque<>()).add(event));
     List<List<ReplicatedEvent<E>>> batches = new ArrayList<>();
     CausalContext held = CausalContext.empty();
     boolean more = true;

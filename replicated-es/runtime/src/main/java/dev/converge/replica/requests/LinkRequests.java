@@ -41,6 +41,6 @@ public final class LinkRequests implements PeerQuestions {
 
   @Override
   public void answer(String topic, Answerer answerer) {
-    link.onAsk(topic, (from, request) -> answerer.answer(request));
+    link.onAsk(topic, (_, request) -> answerer.answer(request));
   }
 }

@@ -81,7 +81,7 @@ public final class NodeRequests implements PeerQuestions {
     CompletionStage<byte[]> response =
         via.link().ask(via.id().replicaName(peer), topic, request, limit);
     response.whenComplete(
-        (body, error) -> {
+        (_, error) -> {
           if (error != null) {
             preferred.compareAndSet(first, first + offset + 1);
           }
@@ -104,6 +104,6 @@ public final class NodeRequests implements PeerQuestions {
   @Override
   public void answer(String topic, Answerer answerer) {
     onOpen.accept(
-        partition -> partition.link().onAsk(topic, (from, request) -> answerer.answer(request)));
+        partition -> partition.link().onAsk(topic, (_, request) -> answerer.answer(request)));
   }
 }

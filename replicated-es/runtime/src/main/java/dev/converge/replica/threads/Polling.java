@@ -20,13 +20,13 @@ public final class Polling {
   public static CompletionStage<Boolean> until(
       Supplier<CompletionStage<Boolean>> condition, Duration pause, long deadline) {
     return CompletableFuture.allOf()
-        .thenCompose(now -> condition.get())
+        .thenCompose(_ -> condition.get())
         .thenCompose(
             holds ->
                 holds || System.nanoTime() - deadline >= 0
                     ? CompletableFuture.completedFuture(holds)
                     : new CompletableFuture<Boolean>()
                         .completeOnTimeout(true, pause.toNanos(), TimeUnit.NANOSECONDS)
-                        .thenCompose(later -> until(condition, pause, deadline)));
+                        .thenCompose(_ -> until(condition, pause, deadline)));
   }
 }

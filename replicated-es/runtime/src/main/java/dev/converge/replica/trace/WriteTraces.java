@@ -179,7 +179,7 @@ public final class WriteTraces {
     }
     List<Followed> followed = new ArrayList<>();
     committed
-        .subMap(rows.get(0).lsn(), true, rows.get(rows.size() - 1).lsn(), true)
+        .subMap(rows.get(0).lsn(), true, rows.getLast().lsn(), true)
         .forEach(
             (lsn, commit) -> {
               Push push = new Push(peer, lsn);

@@ -111,8 +111,8 @@ public final class Frames {
 
   private synchronized byte @Nullable [] add(
       String sender, long id, int index, int count, byte[] part) {
-    Incomplete of = incomplete.computeIfAbsent(sender, s -> new Incomplete());
-    byte[] @Nullable [] parts = of.messages.computeIfAbsent(id, i -> new byte[count][]);
+    Incomplete of = incomplete.computeIfAbsent(sender, _ -> new Incomplete());
+    byte[] @Nullable [] parts = of.messages.computeIfAbsent(id, _ -> new byte[count][]);
     if (parts.length != count) {
       drop(of, id);
       throw new WireException(

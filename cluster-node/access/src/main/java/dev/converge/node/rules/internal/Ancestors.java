@@ -81,7 +81,7 @@ final class Ancestors {
     CompletableFuture<Set<String>> groups =
         hiddenGrants.computeIfAbsent(
             key,
-            first -> completedFuture(key).thenCompose(it -> index.hiddenGrants(user.id(), it)));
+            _ -> completedFuture(key).thenCompose(it -> index.hiddenGrants(user.id(), it)));
     if (!groups.isDone() || groups.isCompletedExceptionally()) {
       throw new Unread(key);
     }
@@ -92,7 +92,7 @@ final class Ancestors {
   CompletionStage<Chain> load(String key) {
     return hiddenGrants
         .getOrDefault(key, completedFuture(Set.of()))
-        .thenCompose(groups -> link(key))
+        .thenCompose(_ -> link(key))
         .thenCompose(link -> Chain.of(link).completeAsync(it -> withoutDetails(it, link(it))));
   }
 
@@ -145,7 +145,7 @@ final class Ancestors {
   private CompletionStage<Chain.Link> link(String key) {
     return reads
         .computeIfAbsent(
-            key, first -> states.read(key, from, ReadLevel.local()).toCompletableFuture())
+            key, _ -> states.read(key, from, ReadLevel.local()).toCompletableFuture())
         .thenApply(content -> book.link(key, content));
   }
 
@@ -175,7 +175,7 @@ final class Ancestors {
                         "the entity's parent keeps changing; retry", null));
               }
               return withoutDetails(unread.key, load.apply(unread.key))
-                  .thenCompose(read -> retrying(retries - 1, load, attempt));
+                  .thenCompose(_ -> retrying(retries - 1, load, attempt));
             });
   }
 }

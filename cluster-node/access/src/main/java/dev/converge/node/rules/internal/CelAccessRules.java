@@ -137,7 +137,7 @@ final class CelAccessRules implements AccessRules {
     Ancestors read = ancestors(from);
     String key = Keys.key(type, id);
     EntityRules rules = new EntityRules(book, type, id, read::get);
-    return read.load(key).thenApply(chain -> rules.mayReadHistory(user, read.get(key)));
+    return read.load(key).thenApply(_ -> rules.mayReadHistory(user, read.get(key)));
   }
 
   @Override
@@ -178,7 +178,7 @@ final class CelAccessRules implements AccessRules {
         keys.stream().filter(key -> book.parentOf(Keys.typeOf(key)) != null).toList();
     return Ancestors.retrying(
         Ancestors.RETRIES_PER_WRITE * keys.size(),
-        missing -> read.loadAll(children).thenCompose(done -> read.load(missing)),
+        missing -> read.loadAll(children).thenCompose(_ -> read.load(missing)),
         () -> attempt.apply(guardsOf(keys, user, read)));
   }
 
@@ -203,6 +203,6 @@ final class CelAccessRules implements AccessRules {
 
   private <S> CommandGuard<S> guardOf(String type, String id, @Nullable User user, Ancestors read) {
     EntityRules rules = new EntityRules(book, type, id, read::get);
-    return new WriteGuard<>(rules, states, read, isLagging, user, (old, next) -> {});
+    return new WriteGuard<>(rules, states, read, isLagging, user, (_, _) -> {});
   }
 }

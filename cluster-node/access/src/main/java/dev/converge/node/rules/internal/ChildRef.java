@@ -37,7 +37,7 @@ record ChildRef<C, E, S>(
       Function<EntityRef<C, E, S>, CompletionStage<EntityAnswer<S>>> write) {
     Ancestors ancestors = sources.get();
     EntityRef<C, E, S> guarded =
-        Guardable.guard(ref, () -> ancestors.load(key).thenApply(read -> guards.apply(ancestors)));
+        Guardable.guard(ref, () -> ancestors.load(key).thenApply(_ -> guards.apply(ancestors)));
     return Ancestors.retrying(
         Ancestors.RETRIES_PER_WRITE, ancestors::load, () -> write.apply(guarded));
   }

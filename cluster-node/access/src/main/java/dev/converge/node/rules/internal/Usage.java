@@ -37,7 +37,7 @@ final class Usage {
           && expr.select().operand().getKind() == ExprKind.Kind.IDENT) {
         CelExpr operand = expr.select().operand();
         operands.add(operand.id());
-        selected.computeIfAbsent(name(operand), it -> new TreeSet<>()).add(expr.select().field());
+        selected.computeIfAbsent(name(operand), _ -> new TreeSet<>()).add(expr.select().field());
       }
     }
     for (CelExpr identifier : identifiers) {

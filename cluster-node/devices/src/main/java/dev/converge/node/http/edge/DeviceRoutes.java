@@ -179,7 +179,7 @@ final class DeviceRoutes {
     call.onlyQuery();
     return registry
         .revoke(name(call.key("device")), call.who())
-        .thenApply(done -> Responses.noContent());
+        .thenApply(_ -> Responses.noContent());
   }
 
   private static String name(String device) {

@@ -62,7 +62,7 @@ final class SyncEvents {
         session.isPresent() ? CompletableFuture.allOf() : handshake(link, call);
     return opened
         .thenCompose(
-            done -> link.respond(new Frame.Got(0, from.isEmpty() ? null : from, List.of(), 0)))
+            _ -> link.respond(new Frame.Got(0, from.isEmpty() ? null : from, List.of(), 0)))
         .thenApply(
             first ->
                 EventStream.encoded(
@@ -70,7 +70,7 @@ final class SyncEvents {
                     messages(link, checked(first)),
                     (message, unsent) -> unsent.bytes(event(message))))
         .whenComplete(
-            (response, error) -> {
+            (_, error) -> {
               if (error != null) {
                 link.close();
               }
@@ -119,7 +119,7 @@ final class SyncEvents {
 
   /** Turns a problem into a status while the stream has not begun. */
   private static List<Frame> checked(List<Frame> response) {
-    if (response.get(response.size() - 1) instanceof Frame.Problem problem) {
+    if (response.getLast() instanceof Frame.Problem problem) {
       ProblemType type =
           switch (problem.code()) {
             case Frame.Problem.NOT_ALLOWED, Frame.Problem.REVOKED -> ProblemType.FORBIDDEN;
@@ -161,7 +161,7 @@ final class SyncEvents {
   }
 
   private static Optional<String> cursor(List<Frame> message) {
-    return message.get(message.size() - 1) instanceof Frame.Changes changes
+    return message.getLast() instanceof Frame.Changes changes
         ? Optional.of(changes.from())
         : Optional.empty();
   }

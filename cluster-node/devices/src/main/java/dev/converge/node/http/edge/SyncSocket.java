@@ -239,7 +239,7 @@ final class SyncSocket {
         // them.
         CompletableFuture<Boolean> pause = new CompletableFuture<>();
         aside.later(Duration.ofMillis(NO_MEMORY_PAUSE), () -> pause.complete(true));
-        return socket.send(encode(NO_MEMORY)).thenCompose(done -> pause);
+        return socket.send(encode(NO_MEMORY)).thenCompose(_ -> pause);
       }
       metrics.bytes("up", "sent", content.length);
       // A larger message would hold up the other connections of this thread.
@@ -247,8 +247,8 @@ final class SyncSocket {
           RequestBody.claimedSize(content, Long.MAX_VALUE) <= CallerQuota.SMALL_MESSAGE;
       return (isSmall ? completedFuture(true) : CompletableFuture.supplyAsync(() -> true, workers))
           .thenCompose(
-              here -> share.decode(content, null, () -> respond(content, isText, message.settled)))
-          .whenComplete((response, error) -> message.reservation.release())
+              _ -> share.decode(content, null, () -> respond(content, isText, message.settled)))
+          .whenComplete((_, _) -> message.reservation.release())
           .thenCompose(responses -> answer(responses, message.settled));
     }
 

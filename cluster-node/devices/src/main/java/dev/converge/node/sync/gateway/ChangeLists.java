@@ -143,7 +143,7 @@ final class ChangeLists {
         held == null
             ? fill(request, finalTo, null, null)
             : GroupCheck.repeated(() -> userPage(request, finalTo, held));
-    return made.handle((page, error) -> wanted.isCurrent())
+    return made.handle((_, _) -> wanted.isCurrent())
         .thenCompose(
             isCurrent -> {
               if (!isCurrent) {

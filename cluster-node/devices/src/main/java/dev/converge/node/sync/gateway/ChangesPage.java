@@ -133,16 +133,16 @@ final class ChangesPage {
                   }));
     }
     CompletableFuture<Void> all = CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new));
-    return all.handle((done, error) -> true)
+    return all.handle((_, _) -> true)
         .completeOnTimeout(false, deadline - System.nanoTime(), TimeUnit.NANOSECONDS)
         .thenCompose(
-            isDone -> {
+            _ -> {
               if (mustCutShort(all)) {
                 take(reads);
                 isCutShort = !isFull();
                 return completedFuture(this);
               }
-              return all.handle((done, error) -> error)
+              return all.handle((_, error) -> error)
                   .thenCompose(
                       error -> {
                         if (error != null && !isolate(reads)) {
@@ -150,7 +150,7 @@ final class ChangesPage {
                         }
                         take(reads);
                         long fit = ROUND_BYTES * reads.size() / (1 + bytes.get());
-                        open.statesPerRound((int) Math.max(1, Math.min(AT_ONCE, fit)));
+                        open.statesPerRound(Math.clamp(fit, 1, AT_ONCE));
                         return fill();
                       });
             });
@@ -191,7 +191,7 @@ final class ChangesPage {
    * session; a failure at an idle gateway sends it to another one instead.
    */
   private boolean mustCutShort(CompletableFuture<Void> reads) {
-    Throwable error = reads.handle((done, e) -> e).getNow(null);
+    Throwable error = reads.handle((_, e) -> e).getNow(null);
     Throwable cause = error == null ? null : Failures.cause(error);
     boolean isLate =
         cause == null

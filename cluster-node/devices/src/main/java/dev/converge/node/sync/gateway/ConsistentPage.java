@@ -124,7 +124,7 @@ final class ConsistentPage {
 
   private CompletionStage<Encoded> shownTo(User user, String key, Encoded then, Encoded latest) {
     return new UserStates(node, ancestor -> states.at(ancestor, false, upTo))
-        .shownTo(user, key, then, ancestors -> {})
+        .shownTo(user, key, then, _ -> {})
         .thenApply(
             shown -> {
               if (shown.state().problem() != null) {

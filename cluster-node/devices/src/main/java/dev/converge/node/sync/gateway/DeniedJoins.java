@@ -25,7 +25,7 @@ final class DeniedJoins {
   /** Keeps a request in place of the session's earlier one for that room, or of its oldest. */
   synchronized void add(Join join) {
     remove(join.session(), join.room());
-    Map<String, Join> own = joins.computeIfAbsent(join.session(), first -> new LinkedHashMap<>());
+    Map<String, Join> own = joins.computeIfAbsent(join.session(), _ -> new LinkedHashMap<>());
     own.put(join.room(), join);
     if (own.size() > Rooms.ROOMS_EACH) {
       remove(join.session(), own.keySet().iterator().next());
@@ -37,7 +37,7 @@ final class DeniedJoins {
     if (join != null) {
       join.memory().close();
       joins.computeIfPresent(
-          session, (key, own) -> own.remove(room) != null && own.isEmpty() ? null : own);
+          session, (_, own) -> own.remove(room) != null && own.isEmpty() ? null : own);
     }
   }
 

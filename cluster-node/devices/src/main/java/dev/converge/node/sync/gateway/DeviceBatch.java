@@ -163,7 +163,7 @@ final class DeviceBatch {
     List<CompletableFuture<Optional<Verdict>>> lookups =
         commands.inOrder(() -> parts.stream().map(part -> lookUp(part, why)).toList());
     return CompletableFuture.allOf(lookups.toArray(CompletableFuture[]::new))
-        .thenApply(done -> lookups.stream().map(it -> it.join().orElseThrow()).toList())
+        .thenApply(_ -> lookups.stream().map(it -> it.join().orElseThrow()).toList())
         .thenApply(found -> afterLookups(found, culprit, refusal, why));
   }
 

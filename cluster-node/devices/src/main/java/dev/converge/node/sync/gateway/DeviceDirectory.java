@@ -110,11 +110,11 @@ public final class DeviceDirectory {
                   response ->
                       Optional.of(
                           FrameCodec.json(Compression.unpack(response, Limits.DEFAULT.message()))))
-              .exceptionally(silent -> Optional.empty())
+              .exceptionally(_ -> Optional.empty())
               .toCompletableFuture());
     }
     return CompletableFuture.allOf(reports.toArray(CompletableFuture[]::new))
-        .thenApply(done -> reports.stream().flatMap(one -> one.join().stream()).toList());
+        .thenApply(_ -> reports.stream().flatMap(one -> one.join().stream()).toList());
   }
 
   /** Lists devices by name, as {@code GET /v1/devices} shows them. */
@@ -199,7 +199,7 @@ public final class DeviceDirectory {
     page.set("next", devices.size() > limit ? shown.get(limit - 1).get("device") : page.nullNode());
     return CompletableFuture.allOf(
             shown.stream().map(this::addEntry).toArray(CompletableFuture[]::new))
-        .thenApply(done -> page);
+        .thenApply(_ -> page);
   }
 
   private CompletableFuture<Void> addEntry(ObjectNode device) {

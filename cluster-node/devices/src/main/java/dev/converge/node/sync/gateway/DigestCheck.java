@@ -66,11 +66,11 @@ final class DigestCheck {
     }
     Comparison comparison = new Comparison(open, wanted, from, theirs);
     return CompletableFuture.allOf()
-        .thenCompose(now -> comparison.list())
+        .thenCompose(_ -> comparison.list())
         .thenCompose(keys -> comparison.sum(keys, new Digest(theirs.part(), theirs.parts(), 0)))
         .thenApply(ours -> !ours.equals(theirs) && wanted.isCurrent())
         .completeOnTimeout(false, LIMIT_SECONDS, TimeUnit.SECONDS)
-        .exceptionally(inconclusive -> false);
+        .exceptionally(_ -> false);
   }
 
   private synchronized void spend(long cost) {
@@ -109,11 +109,11 @@ final class DigestCheck {
         for (String prefix : each.want().prefixes()) {
           HostedType<?, ?, ?> type = types.find(Keys.typeOf(prefix));
           if (type != null) {
-            all = all.thenCompose(before -> list(each.partition(), type, Keys.idOf(prefix), ""));
+            all = all.thenCompose(_ -> list(each.partition(), type, Keys.idOf(prefix), ""));
           }
         }
       }
-      return all.thenApply(done -> List.copyOf(keys));
+      return all.thenApply(_ -> List.copyOf(keys));
     }
 
     private CompletionStage<Void> list(
@@ -159,7 +159,7 @@ final class DigestCheck {
       }
       return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
           .thenCompose(
-              done ->
+              _ ->
                   sum(
                       left.subList(next.size(), left.size()),
                       Objects.requireNonNull(digest.get())));

@@ -138,12 +138,12 @@ final class Downstream {
               boolean mayRetry = !page.lacksPartition() && page.changes().items().isEmpty();
               return afterDeferral(began)
                   .thenCompose(
-                      later ->
+                      _ ->
                           mayRetry && mayWait(request, until)
                               ? poll(request, until)
                               : completedFuture(page.changes()));
             })
-        .whenComplete((changes, error) -> wake.complete(null));
+        .whenComplete((_, _) -> wake.complete(null));
   }
 
   private static boolean mayWait(Request request, long until) {
@@ -173,7 +173,7 @@ final class Downstream {
     open.state().wakeOnNotification(wake);
     return wake.completeOnTimeout(null, until - System.nanoTime(), TimeUnit.NANOSECONDS)
         .thenCompose(
-            woken ->
+            _ ->
                 open.state().forget(wake) && open.state().attachment() == feed
                     ? poll(request, until)
                     : completedFuture(page.changes()));

@@ -161,7 +161,7 @@ final class EncodedStates {
             .executor(Runnable::run)
             .expireAfterWrite(Duration.ofSeconds(10))
             .maximumWeight(memory.latestStates())
-            .<Name, Read>weigher((name, read) -> heap(read.size()))
+            .<Name, Read>weigher((_, read) -> heap(read.size()))
             .build();
     this.versions = new PatchBases(memory.patchBases());
   }
@@ -239,7 +239,7 @@ final class EncodedStates {
                 1,
                 () ->
                     readAt(partition, type, Keys.idOf(key), rows, code)
-                        .exceptionally(error -> Optional.empty()))
+                        .exceptionally(_ -> Optional.empty()))
             .thenApply(state -> state.orElseThrow(ReadDeferredException::new).orElse(unknown))
             .toCompletableFuture());
   }
@@ -261,7 +261,7 @@ final class EncodedStates {
   private CompletionStage<Optional<JsonNode>> foldedAt(String key, SessionToken position) {
     return folding.add(key)
         ? at(key, false, position)
-            .whenComplete((state, error) -> folding.remove(key))
+            .whenComplete((_, _) -> folding.remove(key))
             .thenApply(EncodedStates::shown)
         : completedFuture(Optional.empty());
   }

@@ -33,7 +33,7 @@ final class Exchange {
   Runnable onLongPoll = () -> {};
 
   /** Is given the frames of the message before they are handled. */
-  Consumer<List<Frame>> onMessage = message -> {};
+  Consumer<List<Frame>> onMessage = _ -> {};
 
   /** May change the response before it is encoded. */
   UnaryOperator<List<Frame>> onResponse = UnaryOperator.identity();
@@ -85,7 +85,7 @@ final class Exchange {
 
   /** A reset or a problem ends the exchange, unless that is about a frame of a newer version. */
   boolean isOver() {
-    Frame last = response.isEmpty() ? null : response.get(response.size() - 1);
+    Frame last = response.isEmpty() ? null : response.getLast();
     return last instanceof Frame.Reset
         || (last instanceof Frame.Problem problem
             && !problem.code().equals(Frame.Problem.UNKNOWN_FRAME));

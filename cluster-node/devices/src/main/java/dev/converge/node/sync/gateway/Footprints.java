@@ -59,8 +59,8 @@ final class Footprints {
       changes.add(GROUPS);
     }
     return CompletableFuture.allOf()
-        .thenCompose(now -> ancestors(item, user))
-        .exceptionally(unreadable -> node.rules().ancestorTypes(item.type()))
+        .thenCompose(_ -> ancestors(item, user))
+        .exceptionally(_ -> node.rules().ancestorTypes(item.type()))
         .thenApply(above -> new Footprint(changes, union(above, Set.of(id, GROUPS))));
   }
 

@@ -145,7 +145,7 @@ public final class Gateway implements AutoCloseable {
             sessions.node(),
             peers,
             (session, who, message) ->
-                respond(exchange(Optional.of(session), who, open -> {}), message),
+                respond(exchange(Optional.of(session), who, _ -> {}), message),
             queuedBytes,
             executor);
   }
@@ -196,7 +196,7 @@ public final class Gateway implements AutoCloseable {
     if (isElsewhere && !isClosed && relay.reaches(home)) {
       return relay.forward(home, session.orElseThrow(), who, message);
     }
-    Exchange exchange = exchange(session, who, open -> {});
+    Exchange exchange = exchange(session, who, _ -> {});
     exchange.noSession = isElsewhere ? Sessions.ELSEWHERE : Sessions.UNKNOWN;
     return respond(exchange, message);
   }
@@ -218,7 +218,7 @@ public final class Gateway implements AutoCloseable {
   /** Handles a poll on behalf of a device, which does not show that it is still online. */
   CompletionStage<byte[]> push(
       OpenSession open, Frame.Got poll, UnaryOperator<List<Frame>> onResponse) {
-    Exchange exchange = new Exchange(open.who(), same -> {}, readingBytes);
+    Exchange exchange = new Exchange(open.who(), _ -> {}, readingBytes);
     exchange.session = open;
     exchange.device = open.device();
     exchange.onResponse = onResponse;
@@ -240,7 +240,7 @@ public final class Gateway implements AutoCloseable {
 
   CompletionStage<List<Frame>> respond(Exchange exchange, List<Frame> message) {
     return run(exchange, message)
-        .whenComplete((response, error) -> exchange.responded.complete(null));
+        .whenComplete((_, _) -> exchange.responded.complete(null));
   }
 
   private static List<Frame> bounded(List<Frame> message) {
@@ -436,7 +436,7 @@ public final class Gateway implements AutoCloseable {
     rooms.expire(now);
     states.expire();
     if (node.rules().isEnabled()) {
-      roomAccess.review((user, id) -> true); // for max-lag, and for joins that raced with a loss
+      roomAccess.review((_, _) -> true); // for max-lag, and for joins that raced with a loss
       roomAccess.retryDenied();
     }
     relay.expire();

@@ -85,13 +85,13 @@ final class HistoryVerifier {
     }
     long deadline = System.nanoTime() + wait.toNanos();
     return node.refresh(Set.of(), TimedPositions.rowsOf(stamps))
-        .thenCompose(fresh -> HistoryCheck.ofEvents(node, stamps))
+        .thenCompose(_ -> HistoryCheck.ofEvents(node, stamps))
         .thenCompose(
             first ->
                 first.pending().isEmpty()
                     ? completedFuture(first)
                     : decidable(first.pending(), deadline)
-                        .thenCompose(done -> HistoryCheck.ofEvents(node, stamps)));
+                        .thenCompose(_ -> HistoryCheck.ofEvents(node, stamps)));
   }
 
   private CompletionStage<Boolean> decidable(List<TimedPositions> pending, long deadline) {
@@ -223,7 +223,7 @@ final class HistoryVerifier {
   CompletionStage<Optional<Frame>> objection(OpenSession open, Frame frame) {
     VersionVector named = named(open, frame);
     return node.isMirror() && !(frame instanceof Frame.Presence || frame instanceof Frame.Piece)
-        ? refresh(open, frame, named).thenCompose(fresh -> objection(open, frame, named))
+        ? refresh(open, frame, named).thenCompose(_ -> objection(open, frame, named))
         : objection(open, frame, named);
   }
 
@@ -412,7 +412,7 @@ final class HistoryVerifier {
                 behind.add(partition.id().number());
               }
             });
-    return node.refresh(behind, VersionVector.empty()).thenApply(fresh -> response);
+    return node.refresh(behind, VersionVector.empty()).thenApply(_ -> response);
   }
 
   private static VersionVector givenBy(OpenSession open, List<Frame> response) {

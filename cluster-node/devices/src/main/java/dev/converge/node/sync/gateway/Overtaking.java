@@ -99,6 +99,6 @@ record Overtaking(HeldWrites held, Footprints footprints, @Nullable User user) {
     List<CompletableFuture<Footprint>> all =
         stage.stream().map(it -> footprints.of(it, user)).toList();
     return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> all.stream().map(CompletableFuture::join).toList());
+        .thenApply(_ -> all.stream().map(CompletableFuture::join).toList());
   }
 }

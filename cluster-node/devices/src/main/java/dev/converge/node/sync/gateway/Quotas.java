@@ -55,7 +55,7 @@ final class Quotas {
       return new Grant(items.size(), 0);
     }
     long now = TimeUnit.MILLISECONDS.toNanos(nowMillis);
-    Buckets full = devices.get(sender, first -> new Buckets(now));
+    Buckets full = devices.get(sender, _ -> new Buckets(now));
     synchronized (full) {
       for (int i = 0; i < items.size(); i++) {
         long nanos = Math.max(writes.delay(full.writes, now), bytes.delay(full.bytes, now));

@@ -120,7 +120,7 @@ final class Rounds {
   /** Returns how many sessions may start now. */
   private int room(long now) {
     if (probe.isDone()) {
-      limit = Math.min(LARGEST, Math.max(SMALLEST, 2 * limit));
+      limit = Math.clamp(2 * limit, SMALLEST, LARGEST);
       probe = delivered.get();
       probedAt = now;
     } else if (now - probedAt > MAX_LAG) {

@@ -110,7 +110,7 @@ final class RoutedPoll {
   /** A step that fails gives up: the list meets the same fault, and knows how to report it. */
   private void after(CompletionStage<?> stage, Runnable step) {
     stage.whenComplete(
-        (done, error) -> {
+        (_, error) -> {
           if (error != null) {
             failed(error);
             return;
@@ -230,7 +230,7 @@ final class RoutedPoll {
             .check(open.who().user().orElseThrow(), known.stamps())
             .after(
                 CompletableFuture.allOf(),
-                (read, user) -> user.groups().equals(known.user().groups()))
+                (_, user) -> user.groups().equals(known.user().groups()))
             .toCompletableFuture();
     after(
         isSame,

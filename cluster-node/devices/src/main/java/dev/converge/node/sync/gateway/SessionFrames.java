@@ -200,7 +200,7 @@ final class SessionFrames {
             got.delay() > 0 && !changes.items().isEmpty() && !open.lastBatch().hasResponded()
                 ? open.lastBatch()
                     .afterResponse()
-                    .thenCompose(done -> frames(open, changes, decisions))
+                    .thenCompose(_ -> frames(open, changes, decisions))
                 : frames(open, changes, decisions));
   }
 

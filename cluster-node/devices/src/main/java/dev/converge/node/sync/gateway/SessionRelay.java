@@ -81,7 +81,7 @@ final class SessionRelay {
     waiting.put(id, new Waiting(node, response));
     send(node, REQUEST, () -> new RelayedMessage(id, self, session, who, message).encode())
         .whenComplete(
-            (done, error) -> {
+            (_, error) -> {
               if (error != null) {
                 response.completeExceptionally(error);
               }
@@ -89,8 +89,8 @@ final class SessionRelay {
     return response
         .orTimeout(RESPONSE_SECONDS, TimeUnit.SECONDS)
         // The message may have been executed, so this is not the problem that invites a retry.
-        .exceptionally(error -> silent(node))
-        .whenComplete((body, error) -> waiting.remove(id));
+        .exceptionally(_ -> silent(node))
+        .whenComplete((_, _) -> waiting.remove(id));
   }
 
   private static byte[] silent(String node) {
@@ -112,7 +112,7 @@ final class SessionRelay {
     String entry = request.node();
     var unused =
         home.respond(request.session(), request.who(), request.message())
-            .whenComplete((body, error) -> reservation.release())
+            .whenComplete((_, _) -> reservation.release())
             .thenCompose(body -> send(entry, RESPONSE, () -> RelayedMessage.response(id, body)));
     return RECEIVED;
   }
@@ -139,11 +139,11 @@ final class SessionRelay {
   }
 
   private CompletionStage<byte[]> send(String node, String topic, Supplier<byte[]> payload) {
-    Outbox outbox = outboxes.computeIfAbsent(node, first -> new Outbox());
+    Outbox outbox = outboxes.computeIfAbsent(node, _ -> new Outbox());
     return outbox
         .acquire()
-        .thenCompose(turn -> peers.ask(node, topic, payload.get(), SEND_LIMIT))
-        .whenCompleteAsync((received, error) -> outbox.release(), executor);
+        .thenCompose(_ -> peers.ask(node, topic, payload.get(), SEND_LIMIT))
+        .whenCompleteAsync((_, _) -> outbox.release(), executor);
   }
 
   /** The turns to send to one node. The open requests of devices bound its queue. */

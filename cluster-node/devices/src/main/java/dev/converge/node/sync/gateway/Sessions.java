@@ -204,7 +204,7 @@ public final class Sessions {
       count.accept(open.size());
     }
     if (isTooMany) {
-      ofLargestCaller(one -> 1).stream().findFirst().ifPresent(eldest -> end(eldest, UNKNOWN));
+      ofLargestCaller(_ -> 1).stream().findFirst().ifPresent(eldest -> end(eldest, UNKNOWN));
     }
     return begun;
   }

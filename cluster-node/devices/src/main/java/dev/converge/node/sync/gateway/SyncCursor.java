@@ -178,7 +178,7 @@ public record SyncCursor(SessionToken token, @Nullable Page page, long time, int
     token
         .positions()
         .forEach(
-            (entry, unused) -> {
+            (entry, _) -> {
               if (isWaiting(entry)) {
                 hashes.add(entry.incarnation() - NO_REPLICA);
               }

@@ -211,7 +211,7 @@ public final class SyncLink {
     return changes.thenCompose(
         lists ->
             lists.isEmpty()
-                ? wait.thenApply(done -> Optional.of(lists))
+                ? wait.thenApply(_ -> Optional.of(lists))
                 : completedFuture(Optional.of(lists)));
   }
 

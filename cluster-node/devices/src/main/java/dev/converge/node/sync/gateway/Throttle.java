@@ -63,10 +63,10 @@ final class Throttle {
 
   private <T> CompletionStage<Optional<T>> inTurn(int work, Supplier<CompletionStage<T>> task) {
     CompletableFuture<Optional<T>> result =
-        CompletableFuture.allOf().thenCompose(now -> task.get()).thenApply(Optional::of);
+        CompletableFuture.allOf().thenCompose(_ -> task.get()).thenApply(Optional::of);
     var unused =
         result
-            .handle((value, error) -> true)
+            .handle((_, _) -> true)
             .completeOnTimeout(false, LONGEST_TURN, TimeUnit.MILLISECONDS)
             .thenAccept(isDone -> release(work, isDone));
     return result;

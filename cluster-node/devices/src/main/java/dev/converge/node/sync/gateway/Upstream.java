@@ -114,7 +114,7 @@ final class Upstream {
                 mayStart
                     ? throttle.run(items.size(), () -> withinQuota(open, write, isDuplicate))
                     : completedFuture(Optional.<List<Verdict>>empty()))
-        .whenComplete((verdicts, error) -> reservation.release())
+        .whenComplete((_, _) -> reservation.release())
         .thenApply(verdicts -> verdicts.orElseGet(() -> deferred(items, isDuplicate)));
   }
 
@@ -191,7 +191,7 @@ final class Upstream {
     partition
         .safe(rows, GatewayPartition.SAFE_LIMIT)
         .whenComplete(
-            (done, error) -> {
+            (_, error) -> {
               open.waits().stopWatching(number);
               if (error == null) {
                 open.state().safe(rows);

@@ -97,9 +97,9 @@ final class UserPage {
     // Cached states must not be older than the index. Nor must the groups, or the cursor could
     // pass a change in a group that the user has just joined.
     return CompletableFuture.allOf(all)
-        .thenCompose(done -> node.refresh(indexed.keySet(), VersionVector.empty()))
+        .thenCompose(_ -> node.refresh(indexed.keySet(), VersionVector.empty()))
         .thenCompose(
-            fresh ->
+            _ ->
                 groups.member(
                     open.who().user().orElseThrow(),
                     TimedPositions.parse(held.token(), node.layout())))
@@ -116,7 +116,7 @@ final class UserPage {
         .check(open.who().user().orElseThrow())
         .confirm(user(), completedFuture(page))
         .whenComplete(
-            (same, error) -> {
+            (_, error) -> {
               if (error != null) {
                 open.comparisons().discarded();
               }

@@ -51,7 +51,7 @@ final class UserStates {
         node,
         key ->
             node.refresh(Set.of(node.layout().partitionOf(Keys.idOf(key))), VersionVector.empty())
-                .thenCompose(fresh -> states.latest(key, false)));
+                .thenCompose(_ -> states.latest(key, false)));
   }
 
   UserStates(GatewayNode node, Function<String, CompletionStage<Encoded>> source) {
@@ -65,7 +65,7 @@ final class UserStates {
   /** Returns a state with only the user's groups as its readers, or the notice that it is gone. */
   CompletionStage<Encoded> shownTo(GroupCheck check, String key, Encoded read) {
     return check
-        .after(lineage(key, read), (lineage, user) -> decide(user, lineage, ancestors -> {}))
+        .after(lineage(key, read), (lineage, user) -> decide(user, lineage, _ -> {}))
         .thenCompose(shown -> shown);
   }
 

@@ -47,7 +47,7 @@ final class VerdictReasons {
     return node.groups()
         .check(open.who().user().orElseThrow())
         .confirm(writer, completedFuture(verdicts))
-        .exceptionally(error -> verdicts.stream().map(VerdictReasons::withoutQuote).toList());
+        .exceptionally(_ -> verdicts.stream().map(VerdictReasons::withoutQuote).toList());
   }
 
   private static boolean mayQuoteState(Verdict it) {

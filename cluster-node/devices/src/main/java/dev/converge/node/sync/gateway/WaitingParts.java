@@ -105,7 +105,7 @@ final class WaitingParts {
     Map<Long, List<Set<Long>>> byPart = new HashMap<>();
     for (Set<Long> batch : batches) {
       if (batch.size() > 1) {
-        batch.forEach(part -> byPart.computeIfAbsent(part, first -> new ArrayList<>()).add(batch));
+        batch.forEach(part -> byPart.computeIfAbsent(part, _ -> new ArrayList<>()).add(batch));
       }
     }
     Deque<Long> next = new ArrayDeque<>(waiting);

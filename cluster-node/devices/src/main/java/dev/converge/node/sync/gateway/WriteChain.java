@@ -72,7 +72,7 @@ final class WriteChain {
    * @return the requests that it is made on; empty if one of them must be sent again
    */
   synchronized Optional<List<OriginId>> addPart(WriteItem item) {
-    add(item, own -> CompletableFuture.completedFuture(Optional.empty()));
+    add(item, _ -> CompletableFuture.completedFuture(Optional.empty()));
     Set<WriteName> own = resolveAll().get(links.size() - 1);
     return own.stream().anyMatch(this::isStuck)
         ? Optional.empty()
@@ -109,7 +109,7 @@ final class WriteChain {
                     .map(one -> one.get().thenAccept(is -> is.ifPresent(this::decided)))
                     .map(CompletionStage::toCompletableFuture)
                     .toArray(CompletableFuture<?>[]::new));
-    return CompletableFuture.allOf(running).thenCompose(done -> again());
+    return CompletableFuture.allOf(running).thenCompose(_ -> again());
   }
 
   synchronized void decided(Verdict verdict) {
@@ -206,6 +206,6 @@ final class WriteChain {
       return CompletableFuture.allOf();
     }
     Executor when = hasChanged ? Runnable::run : Scheduler.common().delayed(PAUSE);
-    return CompletableFuture.runAsync(() -> {}, when).thenCompose(due -> run());
+    return CompletableFuture.runAsync(() -> {}, when).thenCompose(_ -> run());
   }
 }

@@ -37,7 +37,7 @@ final class WriteStages {
         written.clear();
         needed.clear();
       }
-      stages.get(stages.size() - 1).add(item);
+      stages.getLast().add(item);
       written.addAll(writes);
       needed.addAll(needs);
       hasGranted = grants;

@@ -119,10 +119,10 @@ final class WriteValidator {
       boolean isOneStage = user == null || DeviceBatch.isPart(group.get(0));
       for (List<WriteItem> stage :
           isOneStage ? List.of(group) : WriteStages.of(group, node.rules())) {
-        done = done.thenCompose(before -> upload.runStage(stage, user));
+        done = done.thenCompose(_ -> upload.runStage(stage, user));
       }
     }
-    return done.thenApply(all -> upload.verdicts);
+    return done.thenApply(_ -> upload.verdicts);
   }
 
   /** An upload in progress. Used by one thread at a time. */
@@ -188,12 +188,12 @@ final class WriteValidator {
                       .toArray(CompletableFuture<?>[]::new));
       return CompletableFuture.allOf(running)
           .thenApply(
-              done -> items.stream().map(item -> chainOf(item).verdict(item.name())).toList());
+              _ -> items.stream().map(item -> chainOf(item).verdict(item.name())).toList());
     }
 
     private WriteChain chainOf(WriteItem item) {
       return byEntity.computeIfAbsent(
-          List.of(item.type(), item.id()), key -> new WriteChain(open.device(), earlier, commands));
+          List.of(item.type(), item.id()), _ -> new WriteChain(open.device(), earlier, commands));
     }
 
     private CompletionStage<List<Verdict>> runTogether(
@@ -351,8 +351,8 @@ final class WriteValidator {
                             isLagging ? result.map(it -> Refusals.whileLagging(item, it)) : result);
       }
       return check instanceof WriteCheck.Refused refused
-          ? own -> refuse(refused.rule(), refused.why())
-          : own -> completedFuture(Optional.of(((WriteCheck.Deferred) check).verdict()));
+          ? _ -> refuse(refused.rule(), refused.why())
+          : _ -> completedFuture(Optional.of(((WriteCheck.Deferred) check).verdict()));
     }
 
     DeviceBatch.Part asPart(Optional<List<OriginId>> own) {

@@ -73,7 +73,7 @@ final class BatchAttempt {
       verdicts.add(steps.get(i).verdict(answers.get(i)).toCompletableFuture());
     }
     return CompletableFuture.allOf(verdicts.toArray(CompletableFuture[]::new))
-        .thenApply(done -> verdicts.stream().map(it -> Optional.of(it.join())).toList());
+        .thenApply(_ -> verdicts.stream().map(it -> Optional.of(it.join())).toList());
   }
 
   private List<Optional<Verdict>> failed(Throwable error) {

@@ -73,7 +73,7 @@ public final class DeviceTypes {
   public int version(HostedType<?, ?, ?> type) {
     Integer version =
         versions.computeIfAbsent(
-            type.type().name(), name -> probe(type, ReplicatedEntity::schemaVersion));
+            type.type().name(), _ -> probe(type, ReplicatedEntity::schemaVersion));
     return version == null ? 1 : version;
   }
 

@@ -99,7 +99,7 @@ public final class EntityCommands implements Commands {
     } else {
       C command = DeviceCommands.parse(type, item);
       Predicate<EntityAnswer<S>> noteAsNew =
-          state -> {
+          _ -> {
             isNew.set(true);
             return true;
           };
@@ -173,7 +173,7 @@ public final class EntityCommands implements Commands {
       return completedFuture(response);
     }
     return mayRead(item, user)
-        .exceptionally(error -> false) // the write is stored, so its author must not be refused
+        .exceptionally(_ -> false) // the write is stored, so its author must not be refused
         .thenCompose(
             may -> may ? completedFuture(true) : isOwn(partition, response, options.author()))
         .thenApply(
@@ -271,7 +271,7 @@ public final class EntityCommands implements Commands {
     }
     return CompletableFuture.allOf()
         .thenCompose(
-            now -> {
+            _ -> {
               // An entity looks for the name before it refuses a decision on no conflict.
               EntityRef<C, E, S> ref = partition.entity(type.type(), item.id());
               Choice<C> none = new Choice.Side<>(NO_EVENT);

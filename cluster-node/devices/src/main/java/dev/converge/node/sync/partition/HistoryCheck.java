@@ -58,7 +58,7 @@ public record HistoryCheck(
           .forEach(
               (number, rows) ->
                   parts
-                      .computeIfAbsent(number, first -> new ArrayList<>())
+                      .computeIfAbsent(number, _ -> new ArrayList<>())
                       .add(new TimedPositions(rows, stamp.time())));
     }
     CompletionStage<HistoryCheck> all = completedFuture(EMPTY);

@@ -62,7 +62,7 @@ final class ForwardedCommands implements Commands {
         parts.stream().map(it -> new ForwardedWrite(it.item(), it.options(), user, null)).toList();
     int partition = node.layout().partitionOf(parts.get(0).item().id());
     return CompletableFuture.allOf()
-        .thenCompose(now -> node.require(partition).writeTogether(writes))
+        .thenCompose(_ -> node.require(partition).writeTogether(writes))
         .exceptionally(error -> writes.stream().map(one -> one.undecided(error)).toList());
   }
 
@@ -72,7 +72,7 @@ final class ForwardedCommands implements Commands {
     return inOrder(
         () -> {
           synchronized (this) {
-            unsent.computeIfAbsent(partition, first -> new ArrayList<>()).add(waiting);
+            unsent.computeIfAbsent(partition, _ -> new ArrayList<>()).add(waiting);
           }
           return waiting.result();
         });
@@ -103,7 +103,7 @@ final class ForwardedCommands implements Commands {
     List<ForwardedWrite> writes = all.stream().map(Waiting::write).toList();
     var unused =
         CompletableFuture.allOf()
-            .thenCompose(now -> node.require(partition).write(writes))
+            .thenCompose(_ -> node.require(partition).write(writes))
             .exceptionally(error -> writes.stream().map(one -> one.undecided(error)).toList())
             .thenAccept(
                 verdicts -> {

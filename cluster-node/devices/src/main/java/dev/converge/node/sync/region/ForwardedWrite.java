@@ -80,7 +80,7 @@ record ForwardedWrite(
   /** Runs the attempt at the host. Never fails. */
   CompletableFuture<Optional<Verdict>> run(DeviceTypes types, EntityCommands commands) {
     return CompletableFuture.allOf()
-        .thenCompose(now -> attempt(types, commands))
+        .thenCompose(_ -> attempt(types, commands))
         .exceptionally(this::undecided);
   }
 
@@ -95,7 +95,7 @@ record ForwardedWrite(
       List<ForwardedWrite> parts, DeviceTypes types, EntityCommands commands) {
     return CompletableFuture.allOf()
         .thenApply(
-            now ->
+            _ ->
                 parts.stream()
                     .map(it -> new Commands.Part(it.typeIn(types), it.item, it.options))
                     .toList())

@@ -99,7 +99,7 @@ final class PartitionMirror implements AutoCloseable {
 
   /** Begins to follow; completes when the first call has ended. */
   CompletionStage<Boolean> start() {
-    return refresh().whenComplete((done, error) -> subscription.start());
+    return refresh().whenComplete((_, _) -> subscription.start());
   }
 
   private CompletionStage<?> poll() {
@@ -110,9 +110,9 @@ final class PartitionMirror implements AutoCloseable {
     CompletionStage<?> changed = partition.nextChange();
     // Only the status decides whether the partition is down; a failed poll delays the next one.
     return changed
-        .handle((done, error) -> true)
-        .thenCompose(ended -> round.next())
-        .thenCompose(fetched -> changed.thenApply(done -> true));
+        .handle((_, _) -> true)
+        .thenCompose(_ -> round.next())
+        .thenCompose(_ -> changed.thenApply(_ -> true));
   }
 
   /** Returns the partition, unless it is unreachable. */
@@ -128,7 +128,7 @@ final class PartitionMirror implements AutoCloseable {
   CompletionStage<Boolean> refresh() {
     return isDown
         ? CompletableFuture.completedFuture(false)
-        : round.next().handle((partition, error) -> error == null);
+        : round.next().handle((_, error) -> error == null);
   }
 
   /** Makes the following statuses describe these logs, even if the partition lacks them. */
@@ -170,10 +170,10 @@ final class PartitionMirror implements AutoCloseable {
     return PartitionServices.STATUS
         .call(region, id.number(), request)
         .thenCompose(
-            reply -> fetchLineage(reply.body().status(), requestedAt).thenApply(done -> reply))
+            reply -> fetchLineage(reply.body().status(), requestedAt).thenApply(_ -> reply))
         .thenApply(reply -> apply(reply.header(), reply.body(), requestedAt))
         .whenComplete(
-            (partition, error) -> {
+            (_, error) -> {
               if (error != null) {
                 lost();
               }
@@ -195,7 +195,7 @@ final class PartitionMirror implements AutoCloseable {
     return PartitionServices.LINEAGE
         .call(region, id.number(), Empty.VALUE)
         .thenAccept(reply -> lineage = reply.body())
-        .handle((done, error) -> true);
+        .handle((_, _) -> true);
   }
 
   private RemotePartition apply(Header header, WithTails body, long requestedAt) {

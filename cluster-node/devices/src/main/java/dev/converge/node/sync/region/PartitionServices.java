@@ -211,7 +211,7 @@ public final class PartitionServices {
   public void start(EntityCommands commands) {
     region.publish(WorkerProbes.STATUS_FACT, () -> "served");
     serve(STATUS_WITHOUT_TAILS, this::status);
-    serve(LINEAGE, (local, none) -> CompletableFuture.completedFuture(local.lineage()));
+    serve(LINEAGE, (local, _) -> CompletableFuture.completedFuture(local.lineage()));
     serve(
         STATUS,
         (local, request) ->
@@ -222,10 +222,10 @@ public final class PartitionServices {
     serve(IDS, (local, it) -> local.ids(typeOf(it.type()), it.prefix(), it.after(), it.limit()));
     serve(CHANGED, (local, it) -> local.changed(it.position(), it.want(), it.after(), it.limit()));
     serve(READ, (local, it) -> read(local, typeOf(it.type()), it));
-    serve(SAFE, (local, it) -> local.safe(it.rows(), it.limit()).thenApply(done -> Empty.VALUE));
-    serve(WRITE, (local, writes) -> write(commands, writes));
-    serve(WRITE_WITHOUT_CLAIMS, (local, writes) -> write(commands, writes));
-    serve(WRITE_TOGETHER, (local, parts) -> ForwardedWrite.runTogether(parts, types, commands));
+    serve(SAFE, (local, it) -> local.safe(it.rows(), it.limit()).thenApply(_ -> Empty.VALUE));
+    serve(WRITE, (_, writes) -> write(commands, writes));
+    serve(WRITE_WITHOUT_CLAIMS, (_, writes) -> write(commands, writes));
+    serve(WRITE_TOGETHER, (_, parts) -> ForwardedWrite.runTogether(parts, types, commands));
     serve(READ_AT, (local, it) -> readAt(local, typeOf(it.type()), it));
   }
 
@@ -302,7 +302,7 @@ public final class PartitionServices {
         isSameOpening ? local.recent().nextRow(known.position()) : CompletableFuture.allOf();
     return changed
         .completeOnTimeout(null, SyncServices.POLL_WAIT.toMillis(), TimeUnit.MILLISECONDS)
-        .thenApplyAsync(done -> Empty.VALUE, node.executor());
+        .thenApplyAsync(_ -> Empty.VALUE, node.executor());
   }
 
   private <S> CompletionStage<ReadResult> read(
@@ -332,7 +332,7 @@ public final class PartitionServices {
     List<CompletableFuture<Optional<Verdict>>> verdicts = new ArrayList<>();
     writes.forEach(write -> verdicts.add(write.run(types, commands)));
     return CompletableFuture.allOf(verdicts.toArray(CompletableFuture[]::new))
-        .thenApply(done -> verdicts.stream().map(CompletableFuture::join).toList());
+        .thenApply(_ -> verdicts.stream().map(CompletableFuture::join).toList());
   }
 
   private EntityType<?, ?, ?> typeOf(String name) {

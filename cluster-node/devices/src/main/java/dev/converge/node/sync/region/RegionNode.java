@@ -167,8 +167,8 @@ public final class RegionNode implements GatewayNode, AutoCloseable {
   public CompletionStage<DeviceRecord> device(String name) {
     int number = layout().partitionOf(name);
     return start() // every session begins with this call
-        .thenCompose(followed -> entries.find(require(number).id().number(), name))
-        .exceptionallyCompose(error -> CompletableFuture.failedFuture(unavailable(number)));
+        .thenCompose(_ -> entries.find(require(number).id().number(), name))
+        .exceptionallyCompose(_ -> CompletableFuture.failedFuture(unavailable(number)));
   }
 
   @Override

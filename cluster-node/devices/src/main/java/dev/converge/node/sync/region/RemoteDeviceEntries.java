@@ -74,7 +74,7 @@ public final class RemoteDeviceEntries implements DeviceEntries {
         (call, it) ->
             hosted
                 .run(call.partition(), it.device(), it.change(), it.author())
-                .thenApply(done -> Empty.VALUE));
+                .thenApply(_ -> Empty.VALUE));
   }
 
   @Override

@@ -134,7 +134,7 @@ final class RemotePartition implements GatewayPartition {
     return mirror
         .refresh()
         .thenApply(
-            done -> {
+            _ -> {
               if (!mirror.isCurrent(this) || !held().covers(header.held().rows())) {
                 throw SyncServices.unavailable(id.number());
               }
@@ -244,7 +244,7 @@ final class RemotePartition implements GatewayPartition {
 
   @Override
   public CompletionStage<Void> safe(SessionToken rows, Duration limit) {
-    return call(PartitionServices.SAFE, new Safe(rows, limit)).thenAccept(done -> {});
+    return call(PartitionServices.SAFE, new Safe(rows, limit)).thenAccept(_ -> {});
   }
 
   @Override

@@ -14,6 +14,6 @@ final class ResponseWires {
   @SuppressWarnings("unchecked") // a name stands for one type
   <S> Wire<EntityAnswer<S>> of(EntityType<?, ?, S> type) {
     return (Wire<EntityAnswer<S>>)
-        wires.computeIfAbsent(type.name(), name -> TypeWire.of(type).answers());
+        wires.computeIfAbsent(type.name(), _ -> TypeWire.of(type).answers());
   }
 }

@@ -33,7 +33,7 @@ public final class WorkerRequests implements PeerQuestions {
 
   @Override
   public void answer(String topic, Answerer answerer) {
-    service(topic).serve(region, (call, payload) -> answerer.answer(payload));
+    service(topic).serve(region, (_, payload) -> answerer.answer(payload));
   }
 
   private static Service<byte[], byte[]> service(String topic) {

@@ -19,7 +19,7 @@ final class HostedRooms {
 
   /** Replaces the members of a source; returns whether they differ from its last ones. */
   synchronized boolean put(String room, Source source, List<Frame.Peer> peers, long now) {
-    Map<Source, Members> sources = rooms.computeIfAbsent(room, first -> new LinkedHashMap<>());
+    Map<Source, Members> sources = rooms.computeIfAbsent(room, _ -> new LinkedHashMap<>());
     Members before =
         peers.isEmpty() ? sources.remove(source) : sources.put(source, new Members(peers, now));
     if (sources.isEmpty()) {

@@ -61,7 +61,7 @@ public final class RegionRooms {
     this.toHosts =
         new RoomReports<>(
             region.worker(),
-            (partition, room) -> rooms.localMembers(room),
+            (_, room) -> rooms.localMembers(room),
             (partition, report) -> FROM_WORKER.call(region, partition, report),
             executor);
     // Under one name, so that the reports of a new host replace those of the former one.
@@ -74,7 +74,7 @@ public final class RegionRooms {
     this.toRegions =
         new RoomReports<>(
             region.name(),
-            (other, room) -> hosted.members(room, Source::isWorker),
+            (_, room) -> hosted.members(room, Source::isWorker),
             (other, report) -> links.ask(other, RoomRelay.TOPIC, report, RoomRelay.LIMIT),
             executor);
     rooms.onLocalChange(this::report);
@@ -99,7 +99,7 @@ public final class RegionRooms {
   private void serve(Service<byte[], Empty> service, Consumer<Report> receiver) {
     service.serve(
         region,
-        (call, report) -> {
+        (_, report) -> {
           receiver.accept(Report.decode(report));
           return CompletableFuture.completedFuture(Empty.VALUE);
         });
@@ -126,7 +126,7 @@ public final class RegionRooms {
               calls.add(FROM_REGION.call(region, partition, part).toCompletableFuture());
             });
     return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
-        .handle((done, error) -> RECEIVED);
+        .handle((_, _) -> RECEIVED);
   }
 
   private void host(Report report, boolean isWorker) {

@@ -26,7 +26,7 @@ public final class RoomRelay {
     this.reports =
         new RoomReports<>(
             self,
-            (peer, room) -> rooms.localMembers(room),
+            (_, room) -> rooms.localMembers(room),
             (peer, report) -> peers.ask(peer, TOPIC, report, LIMIT),
             executor);
     rooms.onLocalChange(room -> report(List.of(room)));

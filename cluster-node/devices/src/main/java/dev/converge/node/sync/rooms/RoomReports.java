@@ -76,7 +76,7 @@ final class RoomReports<R> {
 
   synchronized void add(R recipient, Collection<String> rooms) {
     boolean isIdle = !unsent.containsKey(recipient);
-    unsent.computeIfAbsent(recipient, first -> new LinkedHashSet<>()).addAll(rooms);
+    unsent.computeIfAbsent(recipient, _ -> new LinkedHashSet<>()).addAll(rooms);
     if (isIdle) {
       executor.execute(() -> send(recipient));
     }
@@ -88,7 +88,7 @@ final class RoomReports<R> {
       var unused =
           transport
               .apply(recipient, report)
-              .whenCompleteAsync((response, error) -> send(recipient), executor);
+              .whenCompleteAsync((_, _) -> send(recipient), executor);
     }
   }
 

@@ -71,7 +71,7 @@ public final class Rooms {
   /** The number of calls of {@link #expire}. */
   private long round;
 
-  private volatile Consumer<String> relay = room -> {};
+  private volatile Consumer<String> relay = _ -> {};
 
   /**
    * Creates the rooms of a gateway.
@@ -106,7 +106,7 @@ public final class Rooms {
     String dropped;
     synchronized (this) {
       Map<OpenSession, Member> members =
-          local.computeIfAbsent(room, first -> new LinkedHashMap<>());
+          local.computeIfAbsent(room, _ -> new LinkedHashMap<>());
       // An earlier session of the same run may not have timed out yet.
       members
           .entrySet()
@@ -117,7 +117,7 @@ public final class Rooms {
                       && release(other.getValue()));
       release(members.put(session, new Member(self, memory, round)));
       hidden.remove(new Seat(session, room));
-      Set<String> rooms = joined.computeIfAbsent(session, first -> new LinkedHashSet<>());
+      Set<String> rooms = joined.computeIfAbsent(session, _ -> new LinkedHashSet<>());
       rooms.remove(room);
       rooms.add(room);
       dropped = rooms.size() > ROOMS_EACH ? rooms.iterator().next() : null;
@@ -166,10 +166,10 @@ public final class Rooms {
       hidden.remove(new Seat(session, room));
       shown.remove(new Seat(session, room));
       joined.computeIfPresent(
-          session, (key, rooms) -> rooms.remove(room) && rooms.isEmpty() ? null : rooms);
+          session, (_, rooms) -> rooms.remove(room) && rooms.isEmpty() ? null : rooms);
       local.computeIfPresent(
           room,
-          (key, members) -> release(members.remove(session)) && members.isEmpty() ? null : members);
+          (_, members) -> release(members.remove(session)) && members.isEmpty() ? null : members);
     }
     notifyMembers(room, session);
     relay.accept(room);
@@ -303,7 +303,7 @@ public final class Rooms {
     synchronized (this) {
       before =
           remote
-              .computeIfAbsent(room, first -> new TreeMap<>())
+              .computeIfAbsent(room, _ -> new TreeMap<>())
               .put(node, new Report(members.peers(), now));
     }
     if (before == null || !before.peers().equals(members.peers())) {

@@ -174,7 +174,7 @@ public final class ClusterRuntime implements AutoCloseable {
     return connections.layoutMismatches().stream()
         .filter(it -> config.peers().stream().anyMatch(peer -> peer.name().equals(it.peer())))
         .findFirst()
-        .filter(it -> !placement.membership().isEstablished());
+        .filter(_ -> !placement.membership().isEstablished());
   }
 
   private String addressOf(String name) {

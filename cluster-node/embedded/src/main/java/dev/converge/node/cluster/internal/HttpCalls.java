@@ -33,7 +33,7 @@ public final class HttpCalls {
               }
             });
     result.whenComplete(
-        (response, error) -> {
+        (_, _) -> {
           if (!hasEnded.getAndSet(true)) {
             call.cancel(true);
           }

@@ -72,7 +72,7 @@ final class Introduction {
       return;
     }
     for (int number = 0; number < count; number++) {
-      undelivered.computeIfAbsent(number, first -> new HashMap<>()).put(node, address);
+      undelivered.computeIfAbsent(number, _ -> new HashMap<>()).put(node, address);
     }
     deliver();
   }
@@ -108,7 +108,7 @@ final class Introduction {
     delivering.remove(partition);
     undelivered.computeIfPresent(
         partition,
-        (number, waiting) -> {
+        (_, waiting) -> {
           addresses.forEach(waiting::remove);
           return waiting.isEmpty() ? null : waiting;
         });

@@ -45,7 +45,7 @@ public final class PartitionRemarks {
                   String node = partition.nodeName(match.group(1));
                   return Matcher.quoteReplacement(nodes.contains(node) ? node : match.group());
                 });
-    partitions.computeIfAbsent(byNode, text -> new TreeSet<>()).add(partition.number());
+    partitions.computeIfAbsent(byNode, _ -> new TreeSet<>()).add(partition.number());
   }
 
   /** Returns each distinct message, after the partitions that it is about. */

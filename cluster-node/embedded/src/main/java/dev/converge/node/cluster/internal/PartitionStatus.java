@@ -46,7 +46,7 @@ public record PartitionStatus(
                   closed(partitions.layout().id(number), partitions.closedBecause(number))));
     }
     return CompletableFuture.allOf(all.toArray(new CompletableFuture<?>[0]))
-        .thenApply(done -> all.stream().map(CompletableFuture::join).toList());
+        .thenApply(_ -> all.stream().map(CompletableFuture::join).toList());
   }
 
   private static CompletableFuture<PartitionStatus> collect(Partition partition) {
@@ -58,7 +58,7 @@ public record PartitionStatus(
         .toCompletableFuture()
         .orTimeout(LIMIT.toMillis(), TimeUnit.MILLISECONDS)
         .handle(
-            (status, error) ->
+            (status, _) ->
                 new PartitionStatus(
                     partition.id(), Optional.empty(), rows, Optional.ofNullable(status)));
   }

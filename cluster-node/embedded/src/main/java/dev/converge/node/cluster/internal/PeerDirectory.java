@@ -42,7 +42,7 @@ final class PeerDirectory {
     this.questions = questions;
     questions.answer(
         TOPIC,
-        question -> {
+        _ -> {
           Endpoint http = hasHttp ? httpForPeers(config) : config.remote();
           return CompletableFuture.completedFuture((config.remote() + " " + http).getBytes(UTF_8));
         });

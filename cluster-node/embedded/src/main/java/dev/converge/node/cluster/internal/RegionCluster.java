@@ -77,7 +77,7 @@ final class RegionCluster extends ClusterPlacement {
   CompletionStage<Boolean> introduceAtHost(int partition, Map<String, String> addresses) {
     ObjectNode request = Json.object();
     addresses.forEach(request::put);
-    return INTRODUCE.call(region, partition, request).thenApply(done -> true);
+    return INTRODUCE.call(region, partition, request).thenApply(_ -> true);
   }
 
   private CompletionStage<Empty> introduceHere(Region.Request call, JsonNode addresses) {

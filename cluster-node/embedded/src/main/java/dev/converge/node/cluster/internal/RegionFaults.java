@@ -43,7 +43,7 @@ public final class RegionFaults {
     region.publish(FACT, () -> state);
     SERVICE.serve(
         region,
-        (call, changed) -> {
+        (_, changed) -> {
           adopt(changed);
           return CompletableFuture.completedFuture(Empty.VALUE);
         });

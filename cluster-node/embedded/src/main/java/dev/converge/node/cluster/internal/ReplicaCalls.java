@@ -131,7 +131,7 @@ public final class ReplicaCalls {
           throw new IllegalArgumentException(
               "the action '" + action + "' is not supported; upgrade all workers");
     }
-    return done.thenApply(result -> response);
+    return done.thenApply(_ -> response);
   }
 
   private static boolean knows(Partition partition, String node) {

@@ -84,7 +84,7 @@ public record AccessSettings(
   static RuleSettings read(Config raw, NodeConfig node) throws InvalidConfigException {
     Config all = Section.resolved(raw.withFallback(ConfigFactory.parseString("converge {}")));
     List<Problem> problems = new ArrayList<>();
-    Section converge = new Section(all.getObject("converge"), "converge", problems, warning -> {});
+    Section converge = new Section(all.getObject("converge"), "converge", problems, _ -> {});
     Section access = converge.section("access");
     Map<String, Map<String, Source>> rules = rules(access, node.documents());
     RuleSettings settings =

@@ -42,7 +42,7 @@ public record FileSettings(
 
   public static FileSettings read(Section section) {
     boolean hasDirectory =
-        !section.text("directory", text -> true, "must be a directory path", "").isEmpty();
+        !section.text("directory", _ -> true, "must be a directory path", "").isEmpty();
     FileSettings settings =
         new FileSettings(
             section.flag("enabled"),

@@ -62,7 +62,7 @@ public record LifetimeSettings(
                 written
                     + before.apply(idle)
                     + " expires at once"
-                    + expireAt.map(field -> ", unless that field has a value").orElse("")));
+                    + expireAt.map(_ -> ", unless that field has a value").orElse("")));
     purgeAfter.ifPresent(
         idle ->
             all.add(

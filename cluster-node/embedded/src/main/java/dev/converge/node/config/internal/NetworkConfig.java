@@ -94,7 +94,7 @@ public final class NetworkConfig {
             .withFallback(ReferenceSettings.DEFAULTS)
             .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
     List<Problem> problems = new ArrayList<>();
-    Section converge = new Section(all.getObject("converge"), "converge", problems, warning -> {});
+    Section converge = new Section(all.getObject("converge"), "converge", problems, _ -> {});
     NetworkConfig config = new NetworkConfig(converge.section("link"), converge.section("actors"));
     if (!problems.isEmpty()) {
       throw new IllegalArgumentException(problems.get(0).toString());

@@ -30,7 +30,7 @@ public record PublicLinkSettings(
     List<Problem> problems = new ArrayList<>();
     PublicLinkSettings links =
         read(
-            new Section(own.getObject(PATH), PATH, problems, warning -> {}),
+            new Section(own.getObject(PATH), PATH, problems, _ -> {}),
             AccessSettings.types(settings));
     if (!problems.isEmpty()) {
       throw new IllegalArgumentException(problems.get(0).key() + " " + problems.get(0).what());

@@ -55,7 +55,7 @@ public record RegionSettings(
     }
     List<Problem> problems = new ArrayList<>();
     Config sections = all.withFallback(ConfigFactory.parseString("converge.regions {}"));
-    Section converge = new Section(sections.getObject("converge"), "converge", problems, it -> {});
+    Section converge = new Section(sections.getObject("converge"), "converge", problems, _ -> {});
     // A configuration from ConfigLoader already has the region's name.
     boolean isApplied = node.name().equals(all.getString(NAME)) && all.hasPath(NODE_NAME);
     Optional<RegionSettings> settings =

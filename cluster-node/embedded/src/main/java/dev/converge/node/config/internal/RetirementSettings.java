@@ -103,7 +103,7 @@ public final class RetirementSettings {
   private static Duration read(Section section, String key) {
     Duration least = key.equals(SUSPEND) ? LEAST_TO_SUSPEND : LEAST;
     String description = "must be off, or a duration from %ss to 365d".formatted(least.toSeconds());
-    boolean isOff = section.text(key, text -> true, description, OFF).equals(OFF);
+    boolean isOff = section.text(key, _ -> true, description, OFF).equals(OFF);
     return isOff ? Duration.ZERO : section.duration(key, least, Duration.ofDays(365), description);
   }
 }

@@ -68,7 +68,7 @@ public final class Section {
       Config raw, String name, Map<String, ?> defaults, Function<Section, T> reader) {
     Config all = resolved(raw.withFallback(ConfigFactory.parseMap(defaults)));
     List<Problem> problems = new ArrayList<>();
-    Section converge = new Section(all.getObject("converge"), "converge", problems, warning -> {});
+    Section converge = new Section(all.getObject("converge"), "converge", problems, _ -> {});
     T read = reader.apply(converge.section(name));
     if (!problems.isEmpty()) {
       throw new IllegalArgumentException(problems.get(0).toString());

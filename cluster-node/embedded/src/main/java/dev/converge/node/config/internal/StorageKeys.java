@@ -198,7 +198,7 @@ public final class StorageKeys {
         section.text("user", text -> !text.isBlank(), "must be the name of a database user", "");
     String password =
         section.has("password")
-            ? section.text("password", text -> true, "must be a string", "")
+            ? section.text("password", _ -> true, "must be a string", "")
             : "";
     if (section.has("password-file")) {
       password = passwordFile(section);

@@ -128,7 +128,7 @@ final class CandidateSearch {
       if (first.size() <= query.maxHits()) {
         return new IndexPage(hits, Optional.empty(), unreadable);
       }
-      remaining = remaining.following(first.get(first.size() - 1), query.isDescending());
+      remaining = remaining.following(first.getLast(), query.isDescending());
     }
   }
 
@@ -195,7 +195,7 @@ final class CandidateSearch {
       ids =
           ids.size() < IDS_AT_ONCE
               ? List.of()
-              : candidates.ids(ids.get(ids.size() - 1), IDS_AT_ONCE);
+              : candidates.ids(ids.getLast(), IDS_AT_ONCE);
     }
   }
 

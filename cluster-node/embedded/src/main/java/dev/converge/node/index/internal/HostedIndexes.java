@@ -153,7 +153,7 @@ final class HostedIndexes {
         .awaitSession(token, "", timeout)
         .toCompletableFuture()
         .thenCompose(
-            done ->
+            _ ->
                 caughtUp(
                     indexes, index, query, timeout.minusNanos(System.nanoTime() - start), true));
   }

@@ -142,7 +142,7 @@ public final class IndexDefinition {
         name,
         paths,
         json,
-        (state, tree, lastMillis) ->
+        (state, tree, _) ->
             (isDocument && tree.path("deleted").booleanValue())
                     || (state instanceof Cart.State cart && cart.isExpired())
                 ? List.of()
@@ -157,7 +157,7 @@ public final class IndexDefinition {
    */
   public static <S> IndexDefinition byTime(
       EntityType<?, ?, S> type, String name, Function<S, Optional<Instant>> due) {
-    return byTime(type, name, (state, last) -> due.apply(state));
+    return byTime(type, name, (state, _) -> due.apply(state));
   }
 
   /** Works like the other overload for a function that also gets the time of the newest event. */
@@ -168,8 +168,8 @@ public final class IndexDefinition {
         type,
         name,
         List.of(),
-        state -> MissingNode.getInstance(),
-        (state, tree, lastMillis) ->
+        _ -> MissingNode.getInstance(),
+        (state, _, lastMillis) ->
             due.apply((S) state, Instant.ofEpochMilli(lastMillis)).stream()
                 .map(IndexKeys::time)
                 .toList());

@@ -132,7 +132,7 @@ public final class IndexKeys {
           boolean isLower = all.get(column).kind() == IndexColumn.Kind.LOWER;
           own[column] = isLower ? lowerColumn(node) : column(node);
         } else {
-          byField.computeIfAbsent(path.get(depth), name -> new ArrayList<>()).add(column);
+          byField.computeIfAbsent(path.get(depth), _ -> new ArrayList<>()).add(column);
         }
       }
       rows.put(own, 1L);

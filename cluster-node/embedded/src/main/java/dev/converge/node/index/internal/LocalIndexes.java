@@ -57,6 +57,6 @@ record LocalIndexes(HostedIndexes hosted, PartitionLayout layout, Executor queri
             .toList();
     return CompletableFuture.allOf(views.toArray(new CompletableFuture<?>[0]))
         .thenApplyAsync(
-            done -> result.apply(views.stream().map(CompletableFuture::join).toList()), queries);
+            _ -> result.apply(views.stream().map(CompletableFuture::join).toList()), queries);
   }
 }

@@ -81,14 +81,14 @@ final class RegionSearch {
     List<CompletableFuture<R>> calls =
         partitions.stream().map(partition -> call(service, partition, request)).toList();
     return CompletableFuture.allOf(calls.toArray(new CompletableFuture<?>[0]))
-        .thenApply(done -> calls.stream().map(CompletableFuture::join).toList());
+        .thenApply(_ -> calls.stream().map(CompletableFuture::join).toList());
   }
 
   <Q, R> CompletableFuture<R> call(Service<Q, R> service, int partition, Q request) {
     ErrorMapping errors =
         new ErrorMapping(
             IndexWire.outcome(index.type().name(), index.name()),
-            (called, number, cause) -> explain(number, cause));
+            (_, number, cause) -> explain(number, cause));
     return service
         .withTimeout(query.timeout().plus(MARGIN))
         .withErrors(errors)

@@ -34,7 +34,7 @@ public record TextReads(int index, int columns, TextQuery query, List<String> pr
         match -> {
           // Ties arrive in no order that other nodes share, so the last one is read completely.
           if (found.size() >= limit
-              && TextRank.rankOf(match) != TextRank.rankOf(found.get(found.size() - 1))) {
+              && TextRank.rankOf(match) != TextRank.rankOf(found.getLast())) {
             return false;
           }
           if (after == null || Position.ORDER.compare(match, after) > 0) {

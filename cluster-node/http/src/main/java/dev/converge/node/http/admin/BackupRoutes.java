@@ -104,11 +104,11 @@ final class BackupRoutes {
                         + " back up another node");
               }
               return isComplete
-                  ? replicas.catchUp(limit).thenApply(done -> status)
+                  ? replicas.catchUp(limit).thenApply(_ -> status)
                   : CompletableFuture.completedFuture(status);
             })
         .thenApply(
-            ready -> {
+            _ -> {
               backup.requireOpen(partitions);
               return out -> backup.write(partitions, isComplete, out);
             });

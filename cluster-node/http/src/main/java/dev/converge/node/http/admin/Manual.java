@@ -42,7 +42,7 @@ final class Manual {
     }
     String name = file.substring(0, file.length() - SUFFIX.length());
     return text(name + ".md")
-        .map(markdown -> rendered.computeIfAbsent(name, key -> render(name, markdown, "")))
+        .map(markdown -> rendered.computeIfAbsent(name, _ -> render(name, markdown, "")))
         .or(() -> Optional.ofNullable(redirects().get(name + ".md")).map(to -> moved(name, to)));
   }
 
@@ -92,9 +92,9 @@ final class Manual {
             .extensions(EXTENSIONS)
             // CommonMark lowers the case of anchors in the default locale, where I may become ı.
             .attributeProviderFactory(
-                context ->
-                    (node, tag, attributes) ->
-                        attributes.computeIfPresent("id", (key, id) -> id.replace('ı', 'i')))
+                _ ->
+                    (_, _, attributes) ->
+                        attributes.computeIfPresent("id", (_, id) -> id.replace('ı', 'i')))
             .build()
             .render(document);
     return new String(StaticFiles.resource("web/manual.html").orElseThrow(), UTF_8)

@@ -76,20 +76,20 @@ final class NodeRoutes {
             Access.OPEN,
             plain(call -> Console.isWanted(call) ? Console.page(call) : index(router)))
         .add("GET", "/v1/cluster", Access.READ, plain(this::view))
-        .add("GET", "/health/live", Access.OPEN, call -> status("live"))
-        .add("GET", "/health/ready", Access.OPEN, call -> ready())
+        .add("GET", "/health/live", Access.OPEN, _ -> status("live"))
+        .add("GET", "/health/ready", Access.OPEN, _ -> ready())
         .add("POST", "/v1/drain", Access.OPERATE, plain(this::drain))
         .add("GET", TopologyEndpoint.PATH, Access.NODE, this::topology);
     if (faults) {
       router
-          .add("GET", "/v1/faults", Access.READ, plain(call -> cut(cluster.faults())))
+          .add("GET", "/v1/faults", Access.READ, plain(_ -> cut(cluster.faults())))
           .add("POST", "/v1/faults/partition", Access.OPERATE, on(blocking, this::partition))
           .add("POST", "/v1/faults/delay", Access.OPERATE, plain(this::delay))
           .add("POST", "/v1/faults/remove", Access.OPERATE, plain(this::remove))
-          .add("DELETE", "/v1/faults", Access.OPERATE, on(blocking, call -> heal()))
+          .add("DELETE", "/v1/faults", Access.OPERATE, on(blocking, _ -> heal()))
           .add(
               "DELETE", "/v1/faults/partition/{peer}", Access.OPERATE, on(blocking, this::healLink))
-          .add("DELETE", "/v1/faults/partition", Access.OPERATE, on(blocking, call -> heal()));
+          .add("DELETE", "/v1/faults/partition", Access.OPERATE, on(blocking, _ -> heal()));
     }
   }
 

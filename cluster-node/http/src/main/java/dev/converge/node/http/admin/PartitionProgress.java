@@ -48,7 +48,7 @@ final class PartitionProgress {
       int number = i;
       running.add(
           step.apply(number)
-              .thenApply(result -> true)
+              .thenApply(_ -> true)
               .toCompletableFuture()
               .orTimeout(limit.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS)
               .exceptionally(

@@ -65,7 +65,7 @@ final class RegionReplicas implements ReplicaHost {
   public CompletionStage<Void> retire(Collection<String> nodes, boolean force, Duration limit) {
     return requireKnown(nodes)
         .thenCompose(
-            known ->
+            _ ->
                 inEach(
                     "the retirement", limit, number -> calls.retire(number, nodes, force, limit)));
   }
@@ -89,7 +89,7 @@ final class RegionReplicas implements ReplicaHost {
             .toArray(CompletableFuture<?>[]::new);
     // The retirement itself reports the partitions that do not respond.
     return CompletableFuture.allOf(all)
-        .handle((done, error) -> !responded.isEmpty())
+        .handle((_, _) -> !responded.isEmpty())
         .thenAccept(
             hasResponse -> {
               for (String node : nodes) {

@@ -103,7 +103,7 @@ final class ReplicaRoutes {
             status ->
                 replicas
                     .retire(members(status, wanted), force, limit)
-                    .thenCompose(retired -> view()));
+                    .thenCompose(_ -> view()));
   }
 
   /** Returns the ids of the members with these display names or configured names. */
@@ -152,7 +152,7 @@ final class ReplicaRoutes {
     return replicas
         .restored()
         .thenApply(
-            begun ->
+            _ ->
                 Responses.json(
                         Json.object()
                             .put(

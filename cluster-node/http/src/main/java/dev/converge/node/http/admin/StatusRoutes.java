@@ -48,7 +48,7 @@ final class StatusRoutes {
   }
 
   void addTo(Router router) {
-    addTo(router, new Alarms(new StuckWork()), status -> {});
+    addTo(router, new Alarms(new StuckWork()), _ -> {});
   }
 
   /**

@@ -77,7 +77,7 @@ final class ClosingMessage<T> extends GraphStage<FlowShape<T, T>> {
   }
 
   private final class Logic extends GraphStageLogic implements Runnable {
-    private final AsyncCallback<NotUsed> ending = createAsyncCallback(none -> end());
+    private final AsyncCallback<NotUsed> ending = createAsyncCallback(_ -> end());
 
     private boolean isBetweenMessages = true;
     private boolean isSent;

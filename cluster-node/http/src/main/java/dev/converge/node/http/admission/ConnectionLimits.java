@@ -27,7 +27,7 @@ public record ConnectionLimits(int streams, int each, int inProgress) {
   /** Returns how many connections of all kinds fit a heap of so many bytes. */
   public static int connectionsFitting(long heap) {
     long fit = (heap - OTHER_BYTES) / CONNECTION_BYTES;
-    return (int) Math.min(Integer.MAX_VALUE, Math.max(MIN_CONNECTIONS, fit));
+    return Math.clamp(fit, MIN_CONNECTIONS, Integer.MAX_VALUE);
   }
 
   /** Returns the connection limit of a node that serves {@code maxStreams} streams. */

@@ -199,7 +199,7 @@ public final class Connections {
   /** Counts a device's request, which may be a long poll, until it has its response. */
   public <T> CompletionStage<T> deviceRequest(CompletionStage<T> response) {
     deviceRequests.incrementAndGet();
-    return response.whenComplete((done, error) -> deviceRequests.decrementAndGet());
+    return response.whenComplete((_, _) -> deviceRequests.decrementAndGet());
   }
 
   int deviceRequests() {
@@ -298,7 +298,7 @@ public final class Connections {
     isEnding = true;
     openStreams.endAll();
     end(streams.get());
-    return ended.thenCompose(done -> written());
+    return ended.thenCompose(_ -> written());
   }
 
   /**

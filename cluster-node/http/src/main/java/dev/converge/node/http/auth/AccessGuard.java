@@ -326,7 +326,7 @@ public final class AccessGuard {
    */
   CompletionStage<Principal> who(HttpRequest request) {
     return sessions.isShared() && bearer(request).isEmpty()
-        ? sessions.refresh(request).thenCompose(known -> identified(request))
+        ? sessions.refresh(request).thenCompose(_ -> identified(request))
         : identified(request);
   }
 

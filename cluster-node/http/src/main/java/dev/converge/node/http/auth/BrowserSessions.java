@@ -151,7 +151,7 @@ public final class BrowserSessions {
     return value
         .map(it -> region == null ? null : region.end(it, hashed(it)))
         .orElseGet(CompletableFuture::allOf)
-        .thenApply(ended -> cookie("", 0, isEncrypted));
+        .thenApply(_ -> cookie("", 0, isEncrypted));
   }
 
   private synchronized void remove(ByteBuffer id) {

@@ -48,10 +48,10 @@ final class RegionBrowserSessions {
   RegionBrowserSessions(
       Region region, Function<ByteBuffer, Optional<String>> find, Consumer<ByteBuffer> end) {
     this.region = region;
-    FIND.serve(region, (call, hash) -> completedFuture(find.apply(hash).orElse("")));
+    FIND.serve(region, (_, hash) -> completedFuture(find.apply(hash).orElse("")));
     END.serve(
         region,
-        (call, hash) -> {
+        (_, hash) -> {
           end.accept(hash);
           return completedFuture(Empty.VALUE);
         });
@@ -94,7 +94,7 @@ final class RegionBrowserSessions {
     return service
         .callWorker(region, worker.get(), hash)
         .exceptionally(
-            error -> {
+            _ -> {
               throw Problem.unavailable(
                   "worker %s, which keeps this browser's session, does not respond; retry, or sign in again"
                       .formatted(worker.get()));

@@ -89,7 +89,7 @@ public final class StreamWatch {
     return flow.viaMat(KillSwitches.<O>single(), Keep.right())
         .watchTermination(
             (end, ended) -> {
-              StreamEnd.then(ended, watch(request, who, why -> end.shutdown()));
+              StreamEnd.then(ended, watch(request, who, _ -> end.shutdown()));
               return NotUsed.getInstance();
             });
   }

@@ -153,7 +153,7 @@ final class BatchRoute {
               ? guarded.failure(call, type.type(), id, cause)
               : CompletableFuture.failedFuture(cause);
       return shown.handle(
-          (never, error) -> {
+          (_, error) -> {
             throw ofPart(index, type.type().name() + "/" + id, Problem.ofCommand(error));
           });
     }
@@ -237,7 +237,7 @@ final class BatchRoute {
             .toList();
     return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
         .thenApply(
-            all -> response(call, results.stream().map(CompletableFuture::join).toList(), outcome));
+            _ -> response(call, results.stream().map(CompletableFuture::join).toList(), outcome));
   }
 
   private HttpResponse response(Call call, List<Done> results, LocalBatch.Outcome outcome) {

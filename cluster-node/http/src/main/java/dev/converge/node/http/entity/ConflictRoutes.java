@@ -94,7 +94,7 @@ public final class ConflictRoutes {
     int limit = call.number("limit", 100, 1, MAX_PAGE);
     EntityKey after = EntityKey.of(call.query("after", ""));
     return EntityLevels.awaitList(call, entities, List.of(""))
-        .thenCompose(here -> entities.conflictedAsync())
+        .thenCompose(_ -> entities.conflictedAsync())
         .thenCompose(all -> keys(call, all, after, limit))
         .thenCompose(keys -> page(call, keys, limit));
   }
@@ -145,7 +145,7 @@ public final class ConflictRoutes {
             .toList();
     return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
         .thenCompose(
-            done -> {
+            _ -> {
               asked.forEach(each -> conflicts.addAll(budget.spend(each.join())));
               return fill(call, conflicts, keys, from + asked.size(), budget);
             });

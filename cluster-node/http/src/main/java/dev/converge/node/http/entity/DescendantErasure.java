@@ -113,7 +113,7 @@ final class DescendantErasure {
   static CompletionStage<Void> catchUp(EntityRef<?, ?, ?> root, RunOptions options) {
     return root.get(ReadLevel.majority(), options.limit())
         .handle(
-            (answer, error) -> {
+            (_, error) -> {
               // The entity itself is read last, and its state does not matter.
               Throwable cause = error == null ? null : Failures.cause(error);
               if (cause == null

@@ -155,7 +155,7 @@ public final class EntityRoutes {
                 answer ->
                     Responses.seen(call, shown(type, answer), answer.token(), entities::shorten));
     // Neither a closed partition nor a custom type of that name may stop a session.
-    return isMerge ? response.exceptionallyCompose(error -> merged(call)) : response;
+    return isMerge ? response.exceptionallyCompose(_ -> merged(call)) : response;
   }
 
   /** Any level but {@code local} would show a linearizable type's attempts that may still lose. */
@@ -168,7 +168,7 @@ public final class EntityRoutes {
     }
     // Only the session's own read can tell that one of its writes was lost.
     return level instanceof ReadLevel.Session
-        ? ref.get(level, limit).thenCompose(seen -> ref.get(ReadLevel.linearizable(), limit))
+        ? ref.get(level, limit).thenCompose(_ -> ref.get(ReadLevel.linearizable(), limit))
         : ref.get(ReadLevel.linearizable(), limit);
   }
 
@@ -206,7 +206,7 @@ public final class EntityRoutes {
           return check
               .get()
               .thenCompose(
-                  allowed -> RuleCheck.checked(historyPage(type, ref, from, limit), check));
+                  _ -> RuleCheck.checked(historyPage(type, ref, from, limit), check));
         };
     return rules.reading(call, type.type(), ref.id(), () -> rules.withGroups(call, read));
   }
@@ -269,7 +269,7 @@ public final class EntityRoutes {
                         .thenRun(() -> {})
                     : CompletableFuture.allOf());
     return seen.thenApply(
-        here ->
+        _ ->
             EventStream.of(
                 call,
                 JavaFlowSupport.Source.fromPublisher(
@@ -308,7 +308,7 @@ public final class EntityRoutes {
       // The read fails with the time, node and reason of the erasure.
       return ref(type, id)
           .get(ReadLevel.local(), null)
-          .thenApply(none -> Responses.json(Json.object()));
+          .thenApply(_ -> Responses.json(Json.object()));
     }
     return export.of(type.type().name(), id, type.type().key(id));
   }

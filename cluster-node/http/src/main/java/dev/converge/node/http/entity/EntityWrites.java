@@ -295,7 +295,7 @@ final class EntityWrites {
 
   private static CompletionStage<List<Done>> all(List<CompletableFuture<Done>> results) {
     return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
-        .thenApply(done -> results.stream().map(CompletableFuture::join).toList());
+        .thenApply(_ -> results.stream().map(CompletableFuture::join).toList());
   }
 
   /** Runs a batch here. In a part of a {@link SplitBatch}, null stands for another's command. */
@@ -311,7 +311,7 @@ final class EntityWrites {
     Map<String, Pipeline> byId = new HashMap<>();
     Map<String, Boolean> isOnlyCommand = new HashMap<>(2 * commands.size());
     for (JsonNode each : commands) {
-      isOnlyCommand.merge(each.path("id").asText(), true, (first, next) -> false);
+      isOnlyCommand.merge(each.path("id").asText(), true, (_, _) -> false);
     }
     List<CompletableFuture<Done>> results = new ArrayList<>();
     PageBudget budget =
@@ -331,7 +331,7 @@ final class EntityWrites {
         continue;
       }
       Pipeline pipeline =
-          byId.computeIfAbsent(entity, id -> new Pipeline(isPipelined ? PIPELINE_DEPTH : 1));
+          byId.computeIfAbsent(entity, _ -> new Pipeline(isPipelined ? PIPELINE_DEPTH : 1));
       // A command behind another to its entity is queued work that the entity does not see yet.
       boolean isQueued = isLocal && pipeline.wouldWait();
       if (isQueued) {
@@ -349,7 +349,7 @@ final class EntityWrites {
                         return one(call, type, execution, guarded, budget, where, each);
                       })));
     }
-    return all(results).whenComplete((done, error) -> pipelines.release(isPipelined ? 1 : 0));
+    return all(results).whenComplete((_, _) -> pipelines.release(isPipelined ? 1 : 0));
   }
 
   /**

@@ -55,7 +55,7 @@ final class EraseRoute {
     }
     return hasDescendants
         ? DescendantErasure.catchUp(hosted.get(type.type(), id), options)
-            .thenCompose(current -> erase(call, type, reason, options, true))
+            .thenCompose(_ -> erase(call, type, reason, options, true))
         : erase(call, type, reason, options, false);
   }
 
@@ -106,7 +106,7 @@ final class EraseRoute {
                 !hosted.ids(type.type(), id, "", 1).contains(id)
                     && !hosted.isErased(type.type(), id),
             blocking)
-        .exceptionally(unknown -> false);
+        .exceptionally(_ -> false);
   }
 
   /** Adds the report on the descendants to the response. Blocks. */

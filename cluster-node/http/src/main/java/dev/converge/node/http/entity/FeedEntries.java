@@ -61,7 +61,7 @@ final class FeedEntries {
       one.batch()
           .ifPresent(
               name ->
-                  entries.computeIfPresent(place(one.cursor()), (at, it) -> new InBatch(name, it)));
+                  entries.computeIfPresent(place(one.cursor()), (_, it) -> new InBatch(name, it)));
     }
     result.page().erasures().forEach(one -> put(entries, one.cursor(), () -> json.feed(one)));
     result.unreadable().forEach(one -> put(entries, one.cursor(), () -> unreadable(one)));

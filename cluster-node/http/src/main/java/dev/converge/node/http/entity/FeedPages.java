@@ -61,7 +61,7 @@ record FeedPages(
     if (FirstStates.isCursor(from)) {
       return firstStates(from, 1);
     }
-    return feed.read(feed.cursor(from), 1, entity -> false);
+    return feed.read(feed.cursor(from), 1, _ -> false);
   }
 
   private CompletionStage<FirstStates> firstStates(String from, int limit) {
@@ -91,7 +91,7 @@ record FeedPages(
     for (Supplier<EventStream.Event> next : all) {
       if (budget.isSpent()) {
         shown = withoutOpenBatch(shown, all);
-        return new Page(shown, shown.get(shown.size() - 1).id(), false, empty.truncated(), null);
+        return new Page(shown, shown.getLast().id(), false, empty.truncated(), null);
       }
       EventStream.Event entry = next.get();
       shown.add(entry);

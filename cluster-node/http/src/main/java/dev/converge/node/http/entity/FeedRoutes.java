@@ -94,11 +94,11 @@ final class FeedRoutes {
     CompletionStage<String> begin = begin(call);
     return type.map(this::requireKnown)
         .orElse(READY)
-        .thenCompose(known -> begin)
+        .thenCompose(_ -> begin)
         .thenCompose(
             from ->
                 EventStream.isWanted(call)
-                    ? checked(pages, from).thenApply(there -> stream(call, from, pages))
+                    ? checked(pages, from).thenApply(_ -> stream(call, from, pages))
                     : pages.read(from, limit).thenCompose(this::page));
   }
 
@@ -132,7 +132,7 @@ final class FeedRoutes {
     return pages
         .probe(from)
         .handle(
-            (page, error) -> {
+            (_, error) -> {
               if (error != null
                   && (Problem.of(error).is(ProblemType.GONE)
                       || Failures.cause(error) instanceof PartitionUnavailableException)) {
@@ -198,7 +198,7 @@ final class FeedRoutes {
                 position ->
                     position
                         .more()
-                        .thenCompose(more -> call.share().scan(() -> next(position, pages))))
+                        .thenCompose(_ -> call.share().scan(() -> next(position, pages))))
             .mapConcat(page -> page)
             .map(event -> () -> event);
     // Otherwise a client that reconnects before the first event would resume at a later end.
@@ -232,7 +232,7 @@ final class FeedRoutes {
   private List<EventStream.Event> streamed(Position from, Page page) {
     List<EventStream.Event> shown = new ArrayList<>(page.entries());
     String begin = from.cursor();
-    String last = shown.isEmpty() ? begin : shown.get(shown.size() - 1).id();
+    String last = shown.isEmpty() ? begin : shown.getLast().id();
     String next = page.next();
     if (!next.equals(last)) {
       shown.add(EventStream.Event.position(next));

@@ -101,6 +101,6 @@ final class HistoryExport {
         events++;
       }
     }
-    return new Pair<>(new Sent(page.get(page.size() - 1).position(), events, false), lines);
+    return new Pair<>(new Sent(page.getLast().position(), events, false), lines);
   }
 }

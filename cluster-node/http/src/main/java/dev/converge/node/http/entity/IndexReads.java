@@ -135,7 +135,7 @@ final class IndexReads {
                 .thenApply(Responses::json);
     // Events of an unreachable node are awaited first, so that the wait does not occupy a turn.
     return EntityLevels.awaitList(call, entities, prefixes)
-        .thenCompose(reached -> call.share().list(() -> amongReadable(call, type, prefixes, read)));
+        .thenCompose(_ -> call.share().list(() -> amongReadable(call, type, prefixes, read)));
   }
 
   private CompletionStage<HttpResponse> amongReadable(

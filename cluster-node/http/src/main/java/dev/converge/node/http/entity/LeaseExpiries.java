@@ -116,7 +116,7 @@ public final class LeaseExpiries<S> implements Flow.Subscriber<EntityAnswer<S>>,
 
   @Override
   public void cancel() {
-    end(last -> {});
+    end(_ -> {});
     Objects.requireNonNull(source).cancel();
   }
 

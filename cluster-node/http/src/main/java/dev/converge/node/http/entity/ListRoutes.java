@@ -118,18 +118,18 @@ public final class ListRoutes {
             return hasStates ? list.states(host, type, after, limit) : list.ids(after, limit);
           };
       return session.thenCompose(
-          reached -> call.share().list(() -> ofUser(call, type, prefixes, read)));
+          _ -> call.share().list(() -> ofUser(call, type, prefixes, read)));
     }
     if (isCount) {
       return session.thenCompose(
-          reached -> call.share().list(() -> count(type, prefixes, omitsDeleted, "", 0)));
+          _ -> call.share().list(() -> count(type, prefixes, omitsDeleted, "", 0)));
     }
     if (!hasStates) {
       return session.thenApplyAsync(
-          reached -> idPage(ids(type, prefixes, after, limit), limit), blocking);
+          _ -> idPage(ids(type, prefixes, after, limit), limit), blocking);
     }
     return session.thenCompose(
-        reached -> call.share().list(() -> statePage(type, prefixes, after, limit)));
+        _ -> call.share().list(() -> statePage(type, prefixes, after, limit)));
   }
 
   private CompletionStage<HttpResponse> ofUser(

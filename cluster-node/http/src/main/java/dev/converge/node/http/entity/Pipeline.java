@@ -36,7 +36,7 @@ final class Pipeline {
    * @param endsGroup whether the next task must wait for the end of this one
    */
   <T> CompletableFuture<T> add(boolean endsGroup, Supplier<CompletionStage<T>> task) {
-    CompletableFuture<CompletionStage<T>> started = turn.thenApply(before -> task.get());
+    CompletableFuture<CompletionStage<T>> started = turn.thenApply(_ -> task.get());
     CompletableFuture<T> result = started.thenCompose(Function.identity());
     group.add(result);
     turn = started;

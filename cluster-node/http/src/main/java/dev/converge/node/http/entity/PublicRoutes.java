@@ -100,7 +100,7 @@ final class PublicRoutes {
                 .children(query)
                 .thenApplyAsync(ids -> page(readable, child, query, ids), readers.blocking());
     return state(call, parent)
-        .thenCompose(isPublic -> readers.list(call.who(), child.type(), List.of(), read))
+        .thenCompose(_ -> readers.list(call.who(), child.type(), List.of(), read))
         .thenApply(Responses::json);
   }
 
@@ -124,6 +124,6 @@ final class PublicRoutes {
       }
     }
     return page.end(
-        ids.size() < query.limit() ? Optional.empty() : Optional.of(ids.get(ids.size() - 1)));
+        ids.size() < query.limit() ? Optional.empty() : Optional.of(ids.getLast()));
   }
 }

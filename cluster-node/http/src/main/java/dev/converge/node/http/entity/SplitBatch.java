@@ -59,7 +59,7 @@ final class SplitBatch {
     for (int i = 0; i < commands.size(); i++) {
       JsonNode id = commands.get(i).path("id");
       if (id.isTextual()) {
-        positions.computeIfAbsent(layout.partitionOf(id.asText()), it -> new ArrayList<>()).add(i);
+        positions.computeIfAbsent(layout.partitionOf(id.asText()), _ -> new ArrayList<>()).add(i);
       } else {
         results.put(i, invalid.apply(i).toCompletableFuture());
       }
@@ -79,7 +79,7 @@ final class SplitBatch {
       Call call, int partition, List<JsonNode> commands, List<Integer> own) {
     ObjectNode body = Json.object();
     ArrayNode part = body.putArray("commands");
-    commands.forEach(other -> part.addNull());
+    commands.forEach(_ -> part.addNull());
     own.forEach(position -> part.set(position, commands.get(position)));
     boolean isRepeatable = own.stream().allMatch(position -> commands.get(position).has("key"));
     return forwarding

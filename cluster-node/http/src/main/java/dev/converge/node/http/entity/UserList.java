@@ -71,6 +71,6 @@ final class UserList {
           }
           return !hasMore;
         });
-    return hasMore ? Optional.of(listed.get(listed.size() - 1)) : Optional.empty();
+    return hasMore ? Optional.of(listed.getLast()) : Optional.empty();
   }
 }

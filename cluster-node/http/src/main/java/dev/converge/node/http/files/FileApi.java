@@ -86,7 +86,7 @@ public final class FileApi implements RouteGroup {
             rules
                 .requireReader(call, type.type(), id)
                 .exceptionallyCompose(denial -> requireAuthor(call, type, id, denial));
-    return check.get().thenCompose(allowed -> upload(request(call, type, id), check));
+    return check.get().thenCompose(_ -> upload(request(call, type, id), check));
   }
 
   /** Fails with the denial in every other case, so that a stranger learns nothing. */
@@ -99,9 +99,9 @@ public final class FileApi implements RouteGroup {
       return CompletableFuture.failedFuture(denial);
     }
     return CompletableFuture.allOf()
-        .thenApply(now -> request(call, type, id))
+        .thenApply(_ -> request(call, type, id))
         .thenCompose(request -> request.files().isAttachedBy(type, request.key(), author))
-        .exceptionally(error -> false)
+        .exceptionally(_ -> false)
         .thenCompose(
             isAuthor ->
                 isAuthor

@@ -93,7 +93,7 @@ public final class ForwardedRequests implements Service.Handler<RequestEnvelope,
           .run(
               call,
               () -> worker.spans().within(envelope.trace(), () -> route.handler().handle(call)))
-          .whenComplete((done, error) -> ticket.close());
+          .whenComplete((_, _) -> ticket.close());
     } catch (RuntimeException e) {
       ticket.close();
       throw e;

@@ -131,7 +131,7 @@ public final class Forwarding {
   private static CompletionStage<HttpResponse> held(
       Region.Hold hold, Router.Route route, Call call) {
     try {
-      return route.handler().handle(call).whenComplete((response, error) -> hold.close());
+      return route.handler().handle(call).whenComplete((_, _) -> hold.close());
     } catch (RuntimeException e) {
       hold.close();
       throw e;

@@ -68,8 +68,8 @@ public final class StreamedBodies {
   public StreamedBodies(Region region, ActorSystem<?> system) {
     this.region = region;
     this.materializer = HttpListener.materializer(system.classicSystem());
-    NEXT.serve(region, (call, id) -> next(id));
-    CANCEL.serve(region, (call, id) -> cancel(id));
+    NEXT.serve(region, (_, id) -> next(id));
+    CANCEL.serve(region, (_, id) -> cancel(id));
     system.scheduler().scheduleAtFixedRate(IDLE, IDLE, this::evict, system.executionContext());
   }
 

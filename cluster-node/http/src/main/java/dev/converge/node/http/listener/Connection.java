@@ -53,7 +53,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     this.channel = channel;
     this.encryption = encryption;
     this.address = Optional.ofNullable(channel.remoteAddress()).map(it -> it.getAddress());
-    channel.closeFuture().addListener(closed -> endIfAnswered());
+    channel.closeFuture().addListener(_ -> endIfAnswered());
   }
 
   Optional<InetAddress> address() {
@@ -169,7 +169,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (channel instanceof SocketChannel socket && socket.isActive()) {
       SslHandler tls = socket.pipeline().get(SslHandler.class);
       (tls == null ? socket.newSucceededFuture() : tls.closeOutbound())
-          .addListener(sent -> socket.shutdownOutput());
+          .addListener(_ -> socket.shutdownOutput());
       socket.config().setAutoRead(true);
       socket.eventLoop().schedule(() -> socket.close(), LINGER.toNanos(), TimeUnit.NANOSECONDS);
     } else {

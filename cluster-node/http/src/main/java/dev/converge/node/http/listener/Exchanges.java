@@ -84,7 +84,7 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
       shared
           .writer()
           .write(context, problem.addHeader(HttpHeader.CLOSE), true, true)
-          .addListener(sent -> Connection.closeAfterInput(context.channel()));
+          .addListener(_ -> Connection.closeAfterInput(context.channel()));
     } finally {
       ReferenceCountUtil.release(message);
     }
@@ -231,7 +231,7 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
                     limit.toNanos(),
                     TimeUnit.NANOSECONDS);
       }
-      pending.whenCompleteAsync((response, error) -> respond(pending), context.executor());
+      pending.whenCompleteAsync((_, _) -> respond(pending), context.executor());
     }
 
     private void respond(CompletableFuture<HttpResponse> done) {
@@ -277,7 +277,7 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
       if (sent.isDone()) {
         ended(sent, isLast);
       } else {
-        sent.addListener(done -> ended(sent, isLast));
+        sent.addListener(_ -> ended(sent, isLast));
       }
     }
 

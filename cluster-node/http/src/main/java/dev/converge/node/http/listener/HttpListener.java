@@ -293,9 +293,9 @@ public final class HttpListener {
     }
     // The port is free only once the selector has dropped its channel.
     CompletableFuture<Void> unbound = new CompletableFuture<>();
-    acceptor.shutdownGracefully(0, 0, TimeUnit.SECONDS).addListener(done -> unbound.complete(null));
+    acceptor.shutdownGracefully(0, 0, TimeUnit.SECONDS).addListener(_ -> unbound.complete(null));
     return unbound.thenCompose(
-        done -> {
+        _ -> {
           open.forEach(connection -> connection.closeWithin(limit));
           return CompletableFuture.allOf(
               open.stream().map(Connection::over).toArray(CompletableFuture[]::new));
@@ -311,7 +311,7 @@ public final class HttpListener {
     acceptor
         .shutdownGracefully(0, 0, TimeUnit.SECONDS)
         .addListener(
-            unbound -> {
+            _ -> {
               for (EventExecutor worker : workers) {
                 worker.execute(() -> worker.shutdownGracefully(0, 0, TimeUnit.SECONDS));
               }

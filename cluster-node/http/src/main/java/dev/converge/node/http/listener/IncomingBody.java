@@ -80,7 +80,7 @@ final class IncomingBody implements RequestContent {
       Future<?> timer =
           thread.schedule(
               () -> fail(new TimeoutException()), limit.toNanos(), TimeUnit.NANOSECONDS);
-      ended.whenComplete((done, error) -> timer.cancel(false));
+      ended.whenComplete((_, _) -> timer.cancel(false));
       wanted.run();
     }
   }

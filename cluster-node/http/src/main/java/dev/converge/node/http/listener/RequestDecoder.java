@@ -61,7 +61,7 @@ final class RequestDecoder extends HttpRequestDecoder {
     int before = in.readableBytes();
     super.decode(context, in, out);
     untilSize -= before - in.readableBytes();
-    if (!out.isEmpty() && out.get(out.size() - 1) instanceof HttpMessage head) {
+    if (!out.isEmpty() && out.getLast() instanceof HttpMessage head) {
       untilSize = HttpUtil.isTransferEncodingChunked(head) ? 0 : -1;
     }
   }

@@ -146,11 +146,11 @@ final class ResponseWriter {
       fail(sent, e);
       return;
     }
-    ChannelFutureListener stop = closed -> running.first().shutdown();
+    ChannelFutureListener stop = _ -> running.first().shutdown();
     to.channel().closeFuture().addListener(stop);
     ScalaStages.plain(running.second())
         .whenComplete(
-            (done, error) -> {
+            (_, error) -> {
               to.channel().closeFuture().removeListener(stop);
               if (error != null) {
                 fail(sent, Failures.cause(error));

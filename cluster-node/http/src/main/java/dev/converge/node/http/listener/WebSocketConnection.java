@@ -115,7 +115,7 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
     } catch (RuntimeException e) {
       socket.failed(e);
     }
-    channel.closeFuture().addListener(done -> socket.ended());
+    channel.closeFuture().addListener(_ -> socket.ended());
     if (!channel.isActive() || channel.isInputShutdown()) {
       channel.close();
       return;
@@ -164,7 +164,7 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
       CompletableFuture<?> taken = listener.received(part).toCompletableFuture();
       if (!taken.isDone() || taken.isCompletedExceptionally()) {
         isListenerBusy = true;
-        taken.whenComplete((done, error) -> onThread(() -> taken(error)));
+        taken.whenComplete((_, error) -> onThread(() -> taken(error)));
       }
     }
     if (clientCode != 0 && incoming.isEmpty()) {
@@ -229,7 +229,7 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
       channel
           .writeAndFlush(new CloseWebSocketFrame(closing.code(), closing.reason()))
           .addListener(
-              done -> {
+              _ -> {
                 if (clientCode != 0) {
                   channel.close();
                 }
@@ -291,7 +291,7 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
         channel
             .eventLoop()
             .schedule(() -> channel.close(), CLOSE_TIME.toNanos(), TimeUnit.NANOSECONDS);
-    channel.closeFuture().addListener(done -> timer.cancel(false));
+    channel.closeFuture().addListener(_ -> timer.cancel(false));
     if (outgoing.isEmpty()) {
       sendNext();
     }

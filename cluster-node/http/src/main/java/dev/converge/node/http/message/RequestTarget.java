@@ -98,7 +98,7 @@ public record RequestTarget(String path, String query) {
       if (!pair.isEmpty()) {
         int sign = pair.indexOf('=');
         all.computeIfAbsent(
-                decoded(sign < 0 ? pair : pair.substring(0, sign)), name -> new ArrayList<>(1))
+                decoded(sign < 0 ? pair : pair.substring(0, sign)), _ -> new ArrayList<>(1))
             .add(sign < 0 ? "" : decoded(pair.substring(sign + 1)));
       }
     }

@@ -158,7 +158,7 @@ final class ReadableChanges<S> implements Flow.Subscription {
               }
             })
         .whenComplete(
-            (done, error) -> {
+            (_, error) -> {
               if (error != null) {
                 end(() -> subscriber.onError(Failures.cause(error)));
               }
@@ -180,7 +180,7 @@ final class ReadableChanges<S> implements Flow.Subscription {
       }
       for (String key : keys) {
         if (!isOver && !ancestors.containsKey(key)) {
-          Upstream<Object> changes = new Upstream<>(state -> checkAgain());
+          Upstream<Object> changes = new Upstream<>(_ -> checkAgain());
           ancestors.put(key, changes);
           steps.add(() -> readers.ancestor(key).changes().subscribe(changes));
         }
@@ -192,7 +192,7 @@ final class ReadableChanges<S> implements Flow.Subscription {
   private void failed(Throwable error) {
     readers
         .<Void>fail(who, type, id, error)
-        .whenComplete((none, visible) -> subscriber.onError(Failures.cause(visible)));
+        .whenComplete((_, visible) -> subscriber.onError(Failures.cause(visible)));
   }
 
   private void onCancel(Runnable cancellation) {

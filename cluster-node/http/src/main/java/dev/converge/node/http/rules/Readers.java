@@ -92,7 +92,7 @@ public final class Readers {
     return entities
         .isErasedAsync(type, id)
         .thenCompose(
-            isErased -> isErased ? user(who).thenApply(user -> false) : isReader(who, type, id));
+            isErased -> isErased ? user(who).thenApply(_ -> false) : isReader(who, type, id));
   }
 
   private CompletionStage<Boolean> isReader(Principal who, EntityType<?, ?, ?> type, String id) {
@@ -153,7 +153,7 @@ public final class Readers {
       Principal who, EntityType<?, ?, ?> type, String id, Throwable error) {
     Throwable cause = Failures.cause(error);
     if (cause instanceof EntityErasedException) {
-      return user(who).thenApply(user -> true);
+      return user(who).thenApply(_ -> true);
     }
     if (!concernsOneEntity(cause)) {
       return completedFuture(false);
@@ -206,7 +206,7 @@ public final class Readers {
                 return read.apply(readable);
               }
               return awaitRewrite(user, type, prefixes)
-                  .thenCompose(indexed -> read.apply(readable))
+                  .thenCompose(_ -> read.apply(readable))
                   .thenApplyAsync(readable::confirmAncestors, blocking);
             });
   }

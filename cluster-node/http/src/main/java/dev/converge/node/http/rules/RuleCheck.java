@@ -57,14 +57,14 @@ public final class RuleCheck {
    * read, use {@link #withGroups}.
    */
   public CompletionStage<User> user(Call call) {
-    return readers().awaitSession(call).thenCompose(reached -> readers().user(call.who()));
+    return readers().awaitSession(call).thenCompose(_ -> readers().user(call.who()));
   }
 
   /** Reads with the groups of {@link #user}, and again if the user loses one of them meanwhile. */
   public <T> CompletionStage<T> withGroups(Call call, Function<User, CompletionStage<T>> read) {
     return readers()
         .awaitSession(call)
-        .thenCompose(reached -> readers().check(call.who()).around(read));
+        .thenCompose(_ -> readers().check(call.who()).around(read));
   }
 
   /** Completes if the caller may read an entity. */
@@ -74,7 +74,7 @@ public final class RuleCheck {
     }
     return readers()
         .awaitSession(call)
-        .thenCompose(reached -> readers().mayRead(call.who(), type, id))
+        .thenCompose(_ -> readers().mayRead(call.who(), type, id))
         .thenAccept(
             isReader -> {
               if (!isReader) {
@@ -93,15 +93,15 @@ public final class RuleCheck {
       return read.get();
     }
     Supplier<CompletionStage<Void>> check = () -> requireReader(call, type, id);
-    return check.get().thenCompose(allowed -> checked(Failures.attempt(read), check));
+    return check.get().thenCompose(_ -> checked(Failures.attempt(read), check));
   }
 
   /** Returns the result or failure of a read only if a check passes after it. */
   public static <T> CompletionStage<T> checked(
       CompletionStage<T> read, Supplier<CompletionStage<Void>> check) {
-    return read.handle((result, error) -> true)
-        .thenCompose(ended -> check.get())
-        .thenCompose(allowed -> read);
+    return read.handle((_, _) -> true)
+        .thenCompose(_ -> check.get())
+        .thenCompose(_ -> read);
   }
 
   /** Returns the result of a read of an entity's state, if the caller may read that state. */
@@ -116,8 +116,8 @@ public final class RuleCheck {
             answer ->
                 readers()
                     .awaitSession(call)
-                    .thenCompose(reached -> readers().require(who, type, answer))
-                    .thenApply(chain -> answer));
+                    .thenCompose(_ -> readers().require(who, type, answer))
+                    .thenApply(_ -> answer));
   }
 
   /** Returns an entity's changes, which end with a 404 {@code Problem} if access is lost. */

@@ -203,7 +203,7 @@ public final class HttpApi {
     return connections
         .endStreams()
         .completeOnTimeout(null, forStreams.toMillis(), TimeUnit.MILLISECONDS)
-        .thenCompose(done -> server.stop(limit.minus(forStreams)))
-        .whenComplete((done, error) -> blocking.shutdown());
+        .thenCompose(_ -> server.stop(limit.minus(forStreams)))
+        .whenComplete((_, _) -> blocking.shutdown());
   }
 }

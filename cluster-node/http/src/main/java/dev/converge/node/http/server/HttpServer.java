@@ -207,7 +207,7 @@ public final class HttpServer {
   }
 
   private CompletionStage<HttpResponse> refused(HttpRequest request, Throwable why) {
-    return bodies.drop(request).thenCompose(done -> CompletableFuture.failedFuture(why));
+    return bodies.drop(request).thenCompose(_ -> CompletableFuture.failedFuture(why));
   }
 
   private CompletionStage<HttpResponse> respond(

@@ -28,7 +28,7 @@ final class NodeRun {
         .getHeader(HEADER)
         .filter(asked -> !asked.value().equals(header.value()))
         .ifPresent(
-            asked -> {
+            _ -> {
               throw new Problem(
                   ProblemType.OTHER_RUN,
                   "this node has not issued this '"

@@ -61,8 +61,8 @@ final class HostedWrites {
   /** Adds a write that runs on this worker, after the earlier ones and before the later ones. */
   CompletionStage<WriteResult> inOrder(Supplier<CompletionStage<WriteResult>> write) {
     CompletionStage<?> before = send();
-    CompletionStage<WriteResult> result = before.thenCompose(done -> write.get());
-    last = before.thenCompose(done -> result.handle((value, error) -> true));
+    CompletionStage<WriteResult> result = before.thenCompose(_ -> write.get());
+    last = before.thenCompose(_ -> result.handle((_, _) -> true));
     steps++;
     return result;
   }
@@ -115,7 +115,7 @@ final class HostedWrites {
     int number = steps;
     operations = new ArrayList<>();
     results = new ArrayList<>();
-    return part.isEmpty() ? last : last.thenCompose(before -> apply(number, part, ofPart));
+    return part.isEmpty() ? last : last.thenCompose(_ -> apply(number, part, ofPart));
   }
 
   private CompletionStage<Void> apply(

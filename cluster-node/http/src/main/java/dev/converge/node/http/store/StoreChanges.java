@@ -89,7 +89,7 @@ public final class StoreChanges {
                   call.share().subscribe(() -> completedFuture(subscribe.apply(outbox)));
               subscription.thenCompose(Subscription::ended).thenRun(outbox::close);
               return Source.completionStage(subscription)
-                  .flatMapConcat(begun -> outbox.read())
+                  .flatMapConcat(_ -> outbox.read())
                   .watchTermination(
                       (none, ended) -> {
                         StreamEnd.then(
@@ -101,7 +101,7 @@ public final class StoreChanges {
                         return none;
                       });
             })
-        .mapMaterializedValue(later -> NotUsed.getInstance());
+        .mapMaterializedValue(_ -> NotUsed.getInstance());
   }
 
   /**

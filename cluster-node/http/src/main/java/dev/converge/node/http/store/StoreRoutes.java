@@ -141,7 +141,7 @@ public final class StoreRoutes {
         ? CompletableFuture.completedFuture(changes.of(call, key))
         : store
             .find(key, seen.get().store(), timeout(call))
-            .handle(StoreProblems.orElse(here -> changes.of(call, key)));
+            .handle(StoreProblems.orElse(_ -> changes.of(call, key)));
   }
 
   private CompletionStage<HttpResponse> keys(Call call) {
@@ -181,7 +181,7 @@ public final class StoreRoutes {
       Call call, List<Entry> entries, Optional<String> end, boolean values) {
     List<Entry> page = values ? fitting(entries) : entries;
     Optional<String> last =
-        page.size() == entries.size() ? end : Optional.of(page.get(page.size() - 1).key());
+        page.size() == entries.size() ? end : Optional.of(page.getLast().key());
     JsonNode next = last.<JsonNode>map(Json::text).orElse(NullNode.instance);
     Map<String, LazyJson> body = new LinkedHashMap<>();
     // Each entry is rendered as it is sent, because its JSON takes several times its heap.

@@ -131,7 +131,7 @@ final class StoreWrites {
   /** Sends what a worker has collected, and returns the result. */
   private static <T> CompletionStage<T> sent(
       @Nullable HostedWrites hosted, CompletionStage<T> result) {
-    return hosted == null ? result : hosted.send().thenCompose(done -> result);
+    return hosted == null ? result : hosted.send().thenCompose(_ -> result);
   }
 
   private CompletionStage<WriteResult> update(
@@ -213,7 +213,7 @@ final class StoreWrites {
       String where = "operation " + i;
       JsonNode each = operations.get(i);
       CompletableFuture<WriteResult> done =
-          last.thenCompose(before -> one(call.who(), where, each, consistency, hosted))
+          last.thenCompose(_ -> one(call.who(), where, each, consistency, hosted))
               .toCompletableFuture();
       results.add(done);
       last = isAtOnce ? last : done;
@@ -224,7 +224,7 @@ final class StoreWrites {
   private static CompletionStage<List<WriteResult>> all(
       List<CompletableFuture<WriteResult>> results) {
     return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
-        .thenApply(done -> results.stream().map(CompletableFuture::join).toList());
+        .thenApply(_ -> results.stream().map(CompletableFuture::join).toList());
   }
 
   private CompletionStage<WriteResult> one(

@@ -50,6 +50,6 @@ record WriteResult(
         ? CompletableFuture.completedFuture(this)
         : late.again(StoreRoutes.timeout(call))
             .handle(
-                (done, error) -> new WriteResult(key, result, value, StoreProblems.late(error)));
+                (_, error) -> new WriteResult(key, result, value, StoreProblems.late(error)));
   }
 }

@@ -97,7 +97,7 @@ final class StreamSocket implements WebSocket.Listener {
         .subscribe(
             () -> {
               boolean continues = session.message(text);
-              return session.loaded().thenApply(done -> continues);
+              return session.loaded().thenApply(_ -> continues);
             })
         .thenCompose(
             continues ->

@@ -22,6 +22,6 @@ public final class Columns {
     for (int i = 0; i < row.size() - 1; i++) {
       line.append(row.get(i)).append(" ".repeat(widths[i] - row.get(i).length() + 2));
     }
-    return line.append(row.get(row.size() - 1)).toString();
+    return line.append(row.getLast()).toString();
   }
 }

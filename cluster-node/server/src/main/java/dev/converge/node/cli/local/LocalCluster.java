@@ -124,7 +124,7 @@ public final class LocalCluster implements AutoCloseable {
       return Optional.empty();
     }
     URI url = LocalLayout.httpUrl(layout.signInPort().getAsInt());
-    return Optional.of(DevUsers.start(url, layout.data(), "--dev-users", path -> Optional.empty()));
+    return Optional.of(DevUsers.start(url, layout.data(), "--dev-users", _ -> Optional.empty()));
   }
 
   /** Returns the roots of the nodes' HTTP APIs, in order. */

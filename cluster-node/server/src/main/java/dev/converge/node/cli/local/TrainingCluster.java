@@ -165,7 +165,7 @@ public final class TrainingCluster implements AutoCloseable {
     for (int item = 0; item < CART_ITEMS; item++) {
       headers.put("Idempotency-Key", "k" + random.nextLong());
       String context = send(cart, "{\"command\":\"add\",\"item\":\"i" + item + "\"}", headers);
-      headers.compute(CONTEXT, (name, earlier) -> context);
+      headers.compute(CONTEXT, (_, _) -> context);
     }
   }
 

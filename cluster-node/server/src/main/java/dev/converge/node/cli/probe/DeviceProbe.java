@@ -169,7 +169,7 @@ final class DeviceProbe implements ProbeRound.Source, AutoCloseable {
     }
 
     private List<String> row(URI node) {
-      return rows.computeIfAbsent(node, first -> new ArrayList<>(List.of(node.getAuthority())));
+      return rows.computeIfAbsent(node, _ -> new ArrayList<>(List.of(node.getAuthority())));
     }
 
     ProbeRound report() {

@@ -111,7 +111,7 @@ final class Probe implements AutoCloseable {
     long end = System.nanoTime() + atMost.toNanos();
     for (Map<Subject, ProbedStream> here : streams.values()) {
       for (ProbedStream stream : here.values()) {
-        stream.await(any -> true, end);
+        stream.await(_ -> true, end);
       }
     }
     return Map.copyOf(coldStarts);

@@ -39,7 +39,7 @@ final class ProbedStream implements AutoCloseable {
   ProbedStream(ConvergeClient.Builder node, Watch watch, Consumer<Duration> connected) {
     this.watch = watch;
     this.connected = connected;
-    this.client = node.onConnect(url -> connects()).build();
+    this.client = node.onConnect(_ -> connects()).build();
     subscribe();
   }
 
@@ -49,7 +49,7 @@ final class ProbedStream implements AutoCloseable {
         .start(client, this::received)
         .ended()
         .whenComplete(
-            (closed, rejection) -> {
+            (_, rejection) -> {
               if (rejection != null) {
                 Scheduler.common().later(PAUSE, this::subscribe);
               }

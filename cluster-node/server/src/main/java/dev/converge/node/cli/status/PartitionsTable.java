@@ -27,7 +27,7 @@ final class PartitionsTable {
           row.add(HOST_COLUMN, partition.path("host").asText("-"));
         }
         byPartition
-            .computeIfAbsent(partition.path("partition").asInt(), number -> new ArrayList<>())
+            .computeIfAbsent(partition.path("partition").asInt(), _ -> new ArrayList<>())
             .add(row);
       }
     }

@@ -95,7 +95,7 @@ final class CellValues {
     }
     if (column.isUntyped()) {
       Map<Kind, Long> counts =
-          kinds.computeIfAbsent(column.heading().position(), position -> new EnumMap<>(Kind.class));
+          kinds.computeIfAbsent(column.heading().position(), _ -> new EnumMap<>(Kind.class));
       if (counts.merge(kind, 1L, Long::sum) == 1) {
         announceKinds(column, counts.keySet());
       }

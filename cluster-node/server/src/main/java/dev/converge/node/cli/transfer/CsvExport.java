@@ -52,7 +52,7 @@ final class CsvExport implements StateWriter, Closeable {
     }
     ids.add(TextNode.valueOf(id));
     for (Map.Entry<String, JsonNode> field : fields.properties()) {
-      columns.computeIfAbsent(field.getKey(), name -> new ExportColumn()).add(field.getValue());
+      columns.computeIfAbsent(field.getKey(), _ -> new ExportColumn()).add(field.getValue());
     }
     if (columns.size() > MAX_COLUMNS) {
       throw new TransferException(

@@ -210,7 +210,7 @@ final class CsvRows implements RowSource {
         for (String name : path.subList(0, path.size() - 1)) {
           parent = parent.withObjectProperty(name);
         }
-        parent.set(path.get(path.size() - 1), values.of(column, origin));
+        parent.set(path.getLast(), values.of(column, origin));
       }
     }
     return new Row(id, fields, false);

@@ -39,7 +39,7 @@ record JsonRecords(
     }
     List<Long> lines = new ArrayList<>();
     JsonElements.read(
-        file.path(), open(file), array, (line, json) -> lines.add(line) && lines.size() < 3);
+        file.path(), open(file), array, (line, _) -> lines.add(line) && lines.size() < 3);
     boolean shareLines = lines.stream().distinct().count() < lines.size();
     return new JsonRecords(file, false, array, shareLines ? "element" : "line", notices);
   }

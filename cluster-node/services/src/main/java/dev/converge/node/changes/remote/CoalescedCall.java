@@ -44,7 +44,7 @@ public final class CoalescedCall<T> {
   private void run(CompletableFuture<T> result) {
     var unused =
         CompletableFuture.allOf()
-            .thenCompose(now -> call.get())
+            .thenCompose(_ -> call.get())
             .whenCompleteAsync((value, error) -> finish(result, value, error), executor);
   }
 

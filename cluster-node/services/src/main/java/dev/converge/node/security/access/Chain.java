@@ -89,7 +89,7 @@ public record Chain(List<Link> links) {
               source.apply(key).thenAccept(this::add).toCompletableFuture();
           if (!step.isDone() || step.isCompletedExceptionally()) {
             step.whenComplete(
-                (done, error) -> {
+                (_, error) -> {
                   if (error == null) {
                     run(source, result);
                   } else {
@@ -169,6 +169,6 @@ public record Chain(List<Link> links) {
 
   /** Returns the highest link, which is the root if the chain {@link #isWhole}. */
   public Link last() {
-    return links.get(links.size() - 1);
+    return links.getLast();
   }
 }

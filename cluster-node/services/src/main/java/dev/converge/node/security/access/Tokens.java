@@ -87,7 +87,7 @@ final class Tokens {
 
   /** Looks up the principal of a certificate. A line with a hash is for its token alone. */
   Optional<Principal> named(String name) {
-    return Optional.ofNullable(byName.get(name)).filter(who -> certificates.contains(name));
+    return Optional.ofNullable(byName.get(name)).filter(_ -> certificates.contains(name));
   }
 
   boolean has(String name) {

@@ -35,7 +35,7 @@ final class VerifiedTokens {
           .executor(Runnable::run)
           .expireAfterAccess(IDLE)
           .maximumWeight(Runtime.getRuntime().maxMemory() / 16)
-          .<ByteBuffer, Verified>weigher((hash, token) -> token.bytes())
+          .<ByteBuffer, Verified>weigher((_, token) -> token.bytes())
           .build();
 
   private final Cache<List<?>, Signer> signers =
@@ -69,7 +69,7 @@ final class VerifiedTokens {
     List<?> name =
         Arrays.asList(
             header.getAlgorithm(), header.getKeyID(), header.getX509CertSHA256Thumbprint(), keys);
-    Signer signer = signers.get(name, first -> new Signer(header, keys));
+    Signer signer = signers.get(name, _ -> new Signer(header, keys));
     tokens.put(hash, new Verified(who, signer, 500 + 3 * length));
   }
 

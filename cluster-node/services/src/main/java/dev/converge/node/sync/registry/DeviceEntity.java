@@ -17,7 +17,7 @@ public final class DeviceEntity
   public static final EntityType<Change, Change, DeviceRecord> TYPE =
       BuiltInTypes.of(
           EntityType.<Change, Change, DeviceRecord>of(
-                  "converge.device", Change.class, id -> new DeviceEntity())
+                  "converge.device", Change.class, _ -> new DeviceEntity())
               .withStates(DeviceRecord.class));
 
   /**

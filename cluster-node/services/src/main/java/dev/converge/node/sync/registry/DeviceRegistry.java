@@ -96,7 +96,7 @@ public final class DeviceRegistry implements Credentials {
             until.map(Instant::toEpochMilli).orElse(0L),
             false,
             0);
-    return run(device, new DeviceEntity.Change(entry, replaces), by).thenApply(done -> token);
+    return run(device, new DeviceEntity.Change(entry, replaces), by).thenApply(_ -> token);
   }
 
   /**

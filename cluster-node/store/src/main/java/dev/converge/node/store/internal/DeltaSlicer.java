@@ -86,7 +86,7 @@ final class DeltaSlicer<E extends Exception> {
   private static Iterable<String> keys(DotMap<String, DotStore> store, DotRuns wanted) {
     if (wanted.size() > 64 && wanted.size() > store.size() / 16) {
       List<String> all = new ArrayList<>(store.keyCount());
-      store.forEach((key, entry) -> all.add(key));
+      store.forEach((key, _) -> all.add(key));
       return all;
     }
     Set<String> few = new LinkedHashSet<>();

@@ -102,6 +102,6 @@ final class GossipPeer {
 
   void abandonAll() {
     abandonPull();
-    abandonReads(read -> true);
+    abandonReads(_ -> true);
   }
 }

@@ -135,7 +135,7 @@ final class KeyExpirer implements AutoCloseable {
   private long grace(String key, Duration after) {
     long own = weight(writer.replica().name(), key);
     long before = others.stream().filter(name -> weight(name, key) > own).count();
-    long grace = Math.min(MOST_GRACE_MILLIS, Math.max(LEAST_GRACE_MILLIS, after.toMillis() / 10));
+    long grace = Math.clamp(after.toMillis() / 10, LEAST_GRACE_MILLIS, MOST_GRACE_MILLIS);
     return before * grace;
   }
 

@@ -67,7 +67,7 @@ public final class LocalStore {
   private final BitSet withRemovals = new BitSet();
 
   private volatile Runnable onChange = () -> {};
-  private volatile Consumer<String> onKeyChange = key -> {};
+  private volatile Consumer<String> onKeyChange = _ -> {};
 
   /**
    * Creates an empty store.

@@ -72,7 +72,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
 
   private final StoreLoop loop;
   private volatile Supplier<Set<String>> replicas = Set::of;
-  private volatile Predicate<String> isRetired = name -> false;
+  private volatile Predicate<String> isRetired = _ -> false;
   private @Nullable ActorRef actor;
   private @Nullable AttachedTransport attached;
 
@@ -367,7 +367,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     return Objects.requireNonNull(saver)
         .handedOver()
         .thenCompose(
-            outgoing -> await(quorum, consistency.timeout(), QuorumNotReachedException::ofRead));
+            _ -> await(quorum, consistency.timeout(), QuorumNotReachedException::ofRead));
   }
 
   private int requiredOfWrite(Consistency consistency) {
@@ -436,7 +436,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     }
     CompletionStage<Void> replicated =
         saved.thenCompose(
-            done -> {
+            _ -> {
               LocalBucket.OutgoingDelta outgoing = local.bucket(bucket).takeOutgoing(step);
               ByteString delta = StoreLoop.encoded(outgoing.delta());
               return confirmed(
@@ -451,7 +451,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
                   consistency.timeout(),
                   result);
             });
-    return unlessUnsaved(saved, replicated, required, result).thenApply(done -> result);
+    return unlessUnsaved(saved, replicated, required, result).thenApply(_ -> result);
   }
 
   /** Returns the outcome of {@code done}, but fails as soon as the write cannot be saved. */
@@ -474,7 +474,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   private QuorumNotReachedException unsaved(
       CompletableFuture<Void> saved, CompletionStage<Void> done, int required, Object result) {
     return QuorumNotReachedException.ofUnsaved(
-        required, new AppliedWrite(result, longer -> unlessUnsaved(saved, done, required, result)));
+        required, new AppliedWrite(result, _ -> unlessUnsaved(saved, done, required, result)));
   }
 
   /** Waits for a write's quorum. After a timeout, the exception lets the caller resume the wait. */
@@ -512,7 +512,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
                   required,
                   others());
           return await(read, consistency.timeout(), QuorumNotReachedException::ofRead)
-              .thenApply(done -> local.entry(key));
+              .thenApply(_ -> local.entry(key));
         });
   }
 
@@ -537,7 +537,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
                   others.size() + 1,
                   others);
           return await(read, timeout, QuorumNotReachedException::ofRead)
-              .thenApply(done -> local.entry(key));
+              .thenApply(_ -> local.entry(key));
         });
   }
 
@@ -556,7 +556,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
         .done()
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
         .handle(
-            (done, error) -> {
+            (_, error) -> {
               if (error instanceof TimeoutException) {
                 throw failure.of(quorum.reached(), quorum.required(), timeout);
               }
@@ -595,7 +595,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
 
   @Override
   public Subscription subscribePrefix(String prefix, Consumer<Change> listener) {
-    return subscribePrefix(prefix, listener, keys -> {});
+    return subscribePrefix(prefix, listener, _ -> {});
   }
 
   @Override

@@ -120,7 +120,7 @@ final class RestartGapCloser {
   }
 
   private boolean isAll(Map<String, BitSet> nodes, String node, int bucket) {
-    nodes.computeIfAbsent(node, n -> new BitSet()).set(bucket);
+    nodes.computeIfAbsent(node, _ -> new BitSet()).set(bucket);
     Set<String> agreed = new HashSet<>();
     nodes.forEach(
         (name, buckets) -> {

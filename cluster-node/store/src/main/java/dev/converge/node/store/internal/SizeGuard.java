@@ -45,7 +45,7 @@ public final class SizeGuard {
   /** Updates a key's size after a remote change. */
   void joined(String key, @Nullable DotStore was, @Nullable DotStore is) {
     if (sizes != null) {
-      sizes.computeIfPresent(key, (same, size) -> is == null ? null : size + growth(was, is));
+      sizes.computeIfPresent(key, (_, size) -> is == null ? null : size + growth(was, is));
     }
   }
 

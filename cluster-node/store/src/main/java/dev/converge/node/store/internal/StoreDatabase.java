@@ -379,7 +379,7 @@ public final class StoreDatabase implements AutoCloseable {
 
   /** Returns the buckets to rewrite so that the log stops growing. */
   private List<Integer> oldest(int changes) {
-    long limit = Math.max(MIN_LOG_BYTES, Math.min(partBytes, MAX_LOG_BYTES));
+    long limit = Math.clamp(partBytes, MIN_LOG_BYTES, MAX_LOG_BYTES);
     if (log.bytes() > limit) {
       return log.oldest(Math.max(LEAST_OLDEST, changes));
     }

@@ -147,7 +147,7 @@ public final class StoreGossip {
    * @param nodes the number of configured nodes
    */
   public StoreGossip(LocalStore store, Writer writer, int nodes) {
-    this(store, writer, nodes, 0, peer -> LinkLoad.IDLE);
+    this(store, writer, nodes, 0, _ -> LinkLoad.IDLE);
   }
 
   /**

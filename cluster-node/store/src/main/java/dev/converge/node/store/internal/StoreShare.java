@@ -263,7 +263,7 @@ public final class StoreShare {
   public <T> CompletionStage<T> whileOpen(CompletionStage<T> stage) {
     CompletableFuture<T> result = stage.toCompletableFuture().copy();
     waiting.add(result);
-    var unused = result.whenComplete((value, error) -> waiting.remove(result));
+    var unused = result.whenComplete((_, _) -> waiting.remove(result));
     if (isClosed) {
       result.completeExceptionally(unavailable());
     }

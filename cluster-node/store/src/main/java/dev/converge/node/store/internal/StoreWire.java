@@ -104,7 +104,7 @@ public final class StoreWire {
   public static CompletionStage<Void> unknownOutcome(Object result) {
     return CompletableFuture.failedFuture(
         QuorumNotReachedException.ofUnknown(
-            new QuorumNotReachedException.AppliedWrite(result, longer -> unknownOutcome(result))));
+            new QuorumNotReachedException.AppliedWrite(result, _ -> unknownOutcome(result))));
   }
 
   /**

@@ -46,7 +46,7 @@ public final class Subscriptions {
     // Atomic, because the set is removed from the map with its last subscriber.
     byKey.compute(
         key,
-        (k, others) -> {
+        (_, others) -> {
           Set<Subscriber> all = others == null ? ConcurrentHashMap.newKeySet() : others;
           all.add(subscriber);
           return all;
@@ -57,7 +57,7 @@ public final class Subscriptions {
   private void leave(String key, Subscriber subscriber) {
     byKey.computeIfPresent(
         key,
-        (k, present) -> {
+        (_, present) -> {
           present.remove(subscriber);
           return present.isEmpty() ? null : present;
         });

@@ -63,17 +63,17 @@ public final class TakeoverAttempt {
     // The first read keeps an attempt that cannot succeed from leaving a claim.
     return store
         .get(key, all)
-        .thenCompose(seen -> store.update(key, takeover.at().apply(this::claim), all))
-        .thenCompose(claimed -> store.get(key, all))
+        .thenCompose(_ -> store.update(key, takeover.at().apply(this::claim), all))
+        .thenCompose(_ -> store.get(key, all))
         .exceptionallyCompose(
             error ->
                 store
                     .update(key, takeover.at().apply(this::withdraw), Consistency.LOCAL)
                     .handle(
-                        (value, ignored) -> {
+                        (_, _) -> {
                           throw new CompletionException(notTaken(Failures.cause(error)));
                         }))
-        .thenCompose(seen -> store.update(key, takeover.at().apply(this::finish), consistency))
+        .thenCompose(_ -> store.update(key, takeover.at().apply(this::finish), consistency))
         .handle(
             (value, error) -> {
               Throwable failure = refusal != null ? refusal : error;

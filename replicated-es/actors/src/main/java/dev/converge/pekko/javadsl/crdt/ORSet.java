@@ -76,7 +76,7 @@ public final class ORSet<A> {
   /** Returns the elements, in an order that is the same on all replicas. O(n log n). */
   public Set<A> getElements() {
     Map<String, A> sorted = new TreeMap<>();
-    tags.forEach((element, its) -> sorted.put(ORSetJson.encode(type, element), element));
+    tags.forEach((element, _) -> sorted.put(ORSetJson.encode(type, element), element));
     return Collections.unmodifiableSet(new LinkedHashSet<>(sorted.values()));
   }
 

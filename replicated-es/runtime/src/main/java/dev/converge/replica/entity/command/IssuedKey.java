@@ -33,7 +33,7 @@ public record IssuedKey(OriginId name, Dot first, int count, HybridTimestamp tim
     return new OriginId(
         EventRecoveryPlan.originOf(first.event(first.payload())).value()
             + (":" + events.size())
-            + (":" + events.get(events.size() - 1).time()));
+            + (":" + events.getLast().time()));
   }
 
   /** Returns false if a caller's key is certainly not an issued one. */

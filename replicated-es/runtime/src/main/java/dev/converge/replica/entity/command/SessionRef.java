@@ -30,6 +30,6 @@ public interface SessionRef<C, S> {
       RunOptions options,
       Supplier<CompletionStage<A>> write) {
     return ref.get(ReadLevel.session(session), options.limit())
-        .thenCompose(Context.current().wrapFunction(seen -> write.get()));
+        .thenCompose(Context.current().wrapFunction(_ -> write.get()));
   }
 }

@@ -94,13 +94,13 @@ final class HookCalls {
         () ->
             runtime
                 .awaitFinal(entry.time(), timeout)
-                .thenCompose(reached -> call(type, entry, sinceNanos))
-                .thenApply(done -> true);
+                .thenCompose(_ -> call(type, entry, sinceNanos))
+                .thenApply(_ -> true);
     // Of another type's events, only those of conditional commands are such executions.
     return type.isLinearizable()
         ? onceFinal.get()
         : call(type, entry, sinceNanos)
-            .thenApply(done -> true)
+            .thenApply(_ -> true)
             .exceptionallyCompose(
                 error ->
                     Failures.cause(error) instanceof NotFinalException
@@ -126,7 +126,7 @@ final class HookCalls {
       called = group.isNamed() ? react(type, entry, sinceNanos) : call(type, entry);
     }
     shared.hookCalls.incrementAndGet();
-    called.whenComplete((done, error) -> shared.hookCalls.decrementAndGet());
+    called.whenComplete((_, _) -> shared.hookCalls.decrementAndGet());
     return called;
   }
 
@@ -206,8 +206,8 @@ final class HookCalls {
     S state = Objects.requireNonNull(result.states().get(event.dot()), "state");
     return commands
         .requireTurn()
-        .thenCompose(turn -> withTimeout(() -> reaction.call(event, state, commands)))
-        .whenComplete((done, error) -> commands.ended());
+        .thenCompose(_ -> withTimeout(() -> reaction.call(event, state, commands)))
+        .whenComplete((_, _) -> commands.ended());
   }
 
   private <E> CompletionStage<Boolean> call(
@@ -258,7 +258,7 @@ final class HookCalls {
       LocalRef.requireConfirmed(runtime.log());
       hook.get()
           .whenComplete(
-              (value, error) -> {
+              (_, error) -> {
                 if (error == null) {
                   ended.complete(true);
                 } else {

@@ -106,7 +106,7 @@ public final class HookControl {
       long skipped = log.with(queue -> skip.applyAsLong(queue.failing()));
       if (skipped > 0) {
         LOG.warn("skipped the hook for {} events of {} as requested", skipped, Keys.shown(key));
-        total = total.thenCombine(log.save(), (sum, saved) -> sum + skipped);
+        total = total.thenCombine(log.save(), (sum, _) -> sum + skipped);
         log.turn();
       }
     }

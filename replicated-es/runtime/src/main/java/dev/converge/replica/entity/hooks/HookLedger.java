@@ -91,7 +91,7 @@ final class HookLedger {
 
   /** Lets all hooks begin after the history that a joining node has imported. */
   void imported(VersionVector held) {
-    starts.replaceAll((type, start) -> held);
+    starts.replaceAll((_, _) -> held);
   }
 
   /** Returns whether a row of this type is one for its hook. */
@@ -148,7 +148,7 @@ final class HookLedger {
   /** Records progress that this node has stored; it replaces a shortened copy of itself. */
   synchronized void put(ReplicaId origin, HookProgress progress) {
     logs.computeIfPresent(
-        origin.toString(), (name, old) -> old.sequence() > progress.sequence() ? old : null);
+        origin.toString(), (_, old) -> old.sequence() > progress.sequence() ? old : null);
     addProgress(origin.toString(), progress);
   }
 
@@ -171,7 +171,7 @@ final class HookLedger {
 
   /** Removes an erased entity, with its error message. */
   synchronized void forget(String key) {
-    logs.replaceAll((origin, log) -> log.waits(key, Long.MAX_VALUE) ? log.without(key) : log);
+    logs.replaceAll((_, log) -> log.waits(key, Long.MAX_VALUE) ? log.without(key) : log);
   }
 
   /**
@@ -181,7 +181,7 @@ final class HookLedger {
    */
   synchronized Report report(boolean withStarts) {
     Map<String, HookProgress> sent = new TreeMap<>(logs);
-    sent.replaceAll((origin, log) -> log.limitedTo(SENT_ENTITIES));
+    sent.replaceAll((_, log) -> log.limitedTo(SENT_ENTITIES));
     return new Report(done, withStarts ? startTexts() : Map.of(), sent, List.copyOf(targets));
   }
 

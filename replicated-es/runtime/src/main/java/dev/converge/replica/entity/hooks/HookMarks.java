@@ -129,7 +129,7 @@ public final class HookMarks {
     HookLedger ledger = new HookLedger(report(log, group));
     // The own log is not among those held before its first row.
     read(log, group, log.self(), ledger);
-    log.held().forEach((origin, end) -> read(log, group, origin, ledger));
+    log.held().forEach((origin, _) -> read(log, group, origin, ledger));
     return ledger;
   }
 

@@ -91,7 +91,7 @@ final class HookQueue {
 
   private void enqueue(Entry entry) {
     entries.put(entry.lsn(), entry);
-    Deque<Entry> ofEntity = byEntity.computeIfAbsent(entry.key(), key -> new ArrayDeque<>(1));
+    Deque<Entry> ofEntity = byEntity.computeIfAbsent(entry.key(), _ -> new ArrayDeque<>(1));
     if (ofEntity.isEmpty()) {
       ready.put(entry.lsn(), entry);
     }

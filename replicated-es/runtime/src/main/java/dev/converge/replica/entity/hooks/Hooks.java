@@ -147,7 +147,7 @@ final class Hooks {
               ledger.addTargets(report.entity().targets());
               return report;
             })
-        .exceptionally(error -> new TurnReport(known(origin, key), null));
+        .exceptionally(_ -> new TurnReport(known(origin, key), null));
   }
 
   private ReplicaId presentRunner(ReplicaId origin) {
@@ -241,7 +241,7 @@ final class Hooks {
       var unused =
           report
               .thenRunAsync(this::takeOver, runtime.blocking())
-              .whenComplete((done, error) -> exchanged(error));
+              .whenComplete((_, error) -> exchanged(error));
     }
   }
 
@@ -251,7 +251,7 @@ final class Hooks {
       return CompletableFuture.allOf(); // the others may not know of the return yet
     }
     return own.stop()
-        .thenCompose(drained -> exchange(LIMIT))
+        .thenCompose(_ -> exchange(LIMIT))
         .thenRunAsync(
             () -> {
               synchronized (this) {
@@ -297,8 +297,8 @@ final class Hooks {
     }
     return all(logs(), OriginHooks::stop)
         .completeOnTimeout(null, STOP_CALLS.toMillis(), TimeUnit.MILLISECONDS)
-        .thenCompose(drained -> all(logs(), OriginHooks::save))
-        .thenCompose(saved -> exchange(STOP_EXCHANGE))
+        .thenCompose(_ -> all(logs(), OriginHooks::save))
+        .thenCompose(_ -> exchange(STOP_EXCHANGE))
         .exceptionally(
             error -> {
               LOG.warn(
@@ -329,7 +329,7 @@ final class Hooks {
     if (set != null) {
       handOver(set);
     }
-    return handedOver.thenApply(saved -> report());
+    return handedOver.thenApply(_ -> report());
   }
 
   /** Never fails: a peer without hooks does not answer. */
@@ -342,7 +342,7 @@ final class Hooks {
             peers
                 .ask(peer, topic, report, limit)
                 .thenAccept(this::merge)
-                .exceptionally(error -> null));
+                .exceptionally(_ -> null));
   }
 
   private void merge(byte[] report) {
@@ -360,7 +360,7 @@ final class Hooks {
       if (!report.equals(stored)) {
         stored = report;
         HookMarks.save(runtime.log(), group, report)
-            .whenComplete((done, error) -> stored = error == null ? stored : null);
+            .whenComplete((_, error) -> stored = error == null ? stored : null);
       }
     }
   }
@@ -408,8 +408,8 @@ final class Hooks {
           OriginHooks log = running.getValue();
           logs.remove(origin);
           CompletionStage<Void> saved =
-              log.stop().thenCompose(drained -> log.save()).exceptionally(error -> null);
-          handedOver = handedOver.thenCompose(earlier -> saved);
+              log.stop().thenCompose(_ -> log.save()).exceptionally(_ -> null);
+          handedOver = handedOver.thenCompose(_ -> saved);
         }
       }
     }

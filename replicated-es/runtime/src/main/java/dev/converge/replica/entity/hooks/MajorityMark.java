@@ -51,9 +51,9 @@ final class MajorityMark {
         .replicas()
         .heldBy(0, rows, LIMIT)
         // The entity must have the row before it is asked for the event's outcome.
-        .thenCompose(held -> runtime.dispatchProgress().await(rows, LIMIT))
+        .thenCompose(_ -> runtime.dispatchProgress().await(rows, LIMIT))
         .whenComplete(
-            (done, error) -> {
+            (_, error) -> {
               if (error == null) {
                 mark.accumulateAndGet(lsn, Math::max);
               }

@@ -133,7 +133,7 @@ final class OriginHooks {
         long after = queue.scanned();
         int room = queue.room();
         CompletableFuture.supplyAsync(() -> rows.after(after, room), runtime.blocking())
-            .whenComplete((page, error) -> scanned(page, held));
+            .whenComplete((page, _) -> scanned(page, held));
       }
       due = begin(held, calls.shareOf(MAX_CALLS) - running);
       running += due.size();
@@ -145,7 +145,7 @@ final class OriginHooks {
       running += deferred.size();
     }
     for (Entry entry : due) {
-      calls.call(entry, runtime.nanoTime()).whenComplete((done, error) -> called(entry, error));
+      calls.call(entry, runtime.nanoTime()).whenComplete((_, error) -> called(entry, error));
     }
     retries.forEach(retry -> retry(retry, () -> retrying--));
     deferred.forEach(retry -> retry(retry, () -> running--));
@@ -220,7 +220,7 @@ final class OriginHooks {
                 calls
                     .call(entry, retry.listedAt())
                     .whenComplete(
-                        (done, why) -> retried(retry, free, entry, found.get().position(), why));
+                        (_, why) -> retried(retry, free, entry, found.get().position(), why));
               }
             });
   }

@@ -96,7 +96,7 @@ final class ReactionCommands implements NamedReaction.Commands {
                   Scheduler.on(runtime.executor())
                       .delayed(Duration.ofMillis(PAUSE_MILLIS.pause(attempts)));
               return CompletableFuture.runAsync(() -> {}, later)
-                  .thenCompose(paused -> awaitTurn(type, attempts + 1));
+                  .thenCompose(_ -> awaitTurn(type, attempts + 1));
             });
   }
 
@@ -108,12 +108,12 @@ final class ReactionCommands implements NamedReaction.Commands {
     }
     ReadLevel level =
         turn.token()
-            .filter(token -> runtime.shared().isInPartition(id))
+            .filter(_ -> runtime.shared().isInPartition(id))
             .map(ReadLevel::session)
             .orElse(ReadLevel.majority());
     return target
         .get(level, null)
-        .thenApply(read -> true)
+        .thenApply(_ -> true)
         .exceptionallyCompose(
             error ->
                 // The command reports that its target is erased, as a reaction expects.
@@ -150,9 +150,9 @@ final class ReactionCommands implements NamedReaction.Commands {
     EntityRef<C, Object, T> target = runtime.shared().target(runtime, hosted, id);
     order.of(group).sendsTo(type.name());
     CompletionStage<CompletionStage<EntityAnswer<T>>> running =
-        sent.thenCompose(earlier -> awaitTurn(type.name(), 0))
-            .thenCompose(turn -> catchUp(target, id))
-            .thenApply(caughtUp -> target.run(command, options));
+        sent.thenCompose(_ -> awaitTurn(type.name(), 0))
+            .thenCompose(_ -> catchUp(target, id))
+            .thenApply(_ -> target.run(command, options));
     sent = running;
     return running.thenCompose(response -> response).thenApply(EntityAnswer::state);
   }

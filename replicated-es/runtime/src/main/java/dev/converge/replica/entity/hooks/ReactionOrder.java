@@ -127,7 +127,7 @@ final class ReactionOrder {
           boolean isShared = !Set.of(runtime.self()).containsAll(last.entries().keySet());
           return CompletableFuture.allOf(checks.toArray(new CompletableFuture<?>[0]))
               .thenApply(
-                  done ->
+                  _ ->
                       conclude(
                           checks.stream().map(CompletableFuture::join).toList(), origin, isShared));
         },
@@ -214,7 +214,7 @@ final class ReactionOrder {
                     .map(
                         first ->
                             new OpenCalls(
-                                check.group(), check.log(), first, open.get(open.size() - 1))));
+                                check.group(), check.log(), first, open.getLast())));
   }
 
   /** Returns those of these events that the reaction is called for, or may be. */

@@ -160,7 +160,7 @@ final class RetrySchedule {
 
   /** Starts the retries that are due, the longest overdue first. */
   List<Retry> begin(long now, int most) {
-    return begin(now, most, one -> true);
+    return begin(now, most, _ -> true);
   }
 
   /** Works like {@link #begin} for the entities that are listed only because they had to wait. */

@@ -84,10 +84,10 @@ final class TurnNotices {
   /** Must precede the check that the call is open, or its end could fall between the two. */
   private CompletionStage<Boolean> notice(Call call) {
     CompletableFuture<Boolean> notice =
-        awaited.computeIfAbsent(call, first -> new CompletableFuture<>());
+        awaited.computeIfAbsent(call, _ -> new CompletableFuture<>());
     return notice
         .completeOnTimeout(false, WAIT.toMillis(), TimeUnit.MILLISECONDS)
-        .whenComplete((isDone, error) -> awaited.remove(call, notice));
+        .whenComplete((_, _) -> awaited.remove(call, notice));
   }
 
   void done(Call call) {

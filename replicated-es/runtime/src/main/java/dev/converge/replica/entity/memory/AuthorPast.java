@@ -54,7 +54,7 @@ public final class AuthorPast<S, E> {
     fromStart
         .eviction()
         .rebuildWith(
-            (dots, prepare) -> {
+            (dots, _) -> {
               // Only an event that is set aside needs an earlier state.
               throw FoldException.relayed(
                   Keys.shown(key)

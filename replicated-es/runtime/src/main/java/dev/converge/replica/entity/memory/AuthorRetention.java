@@ -36,7 +36,7 @@ public final class AuthorRetention {
       seenByAll = seenByAll.meet(seen);
     } else if (hasFolded) {
       seenByAll = seen;
-      deadline = end + Math.max(MIN_NANOS, Math.min(MAX_NANOS, FACTOR * (end - start)));
+      deadline = end + Math.clamp(FACTOR * (end - start), MIN_NANOS, MAX_NANOS);
     }
     hasFolded = true;
   }

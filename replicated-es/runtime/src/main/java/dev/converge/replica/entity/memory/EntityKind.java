@@ -39,7 +39,7 @@ public record EntityKind<C, E, S>(
 
   public static <C, E, S> EntityKind<C, E, S> of(
       EntityType<C, E, S> type, ReplicatedEntity<C, E, S> entity) {
-    return of(type, entity, entity.model(), finding -> {}, warning -> {});
+    return of(type, entity, entity.model(), _ -> {}, _ -> {});
   }
 
   /** Returns the kind of a live entity, whose handler is checked. */

@@ -77,7 +77,7 @@ public final class Schema<E> implements SnapshotCodec.Payloads<E> {
 
   @Override
   public E decode(byte[] bytes, int from) {
-    return decode(bytes, from, property -> {});
+    return decode(bytes, from, _ -> {});
   }
 
   private E decode(byte[] bytes, int from, Consumer<String> skipped) {

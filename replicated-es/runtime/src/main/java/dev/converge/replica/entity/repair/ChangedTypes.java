@@ -52,7 +52,7 @@ final class ChangedTypes {
         if (keys.isEmpty()) {
           after.put(name, own.getValue());
         } else {
-          cursors.put(name, keys.get(keys.size() - 1));
+          cursors.put(name, keys.getLast());
         }
       }
     }

@@ -112,7 +112,7 @@ final class CompactionBase<S, E> {
     base.fold()
         .vector()
         .forEach(
-            (replica, last) ->
+            (replica, _) ->
                 conflictingEvents.addAllAfter(
                     replica, mayDrop.get(replica), FoldLimits.END_OF_TIME));
     for (EntitySnapshot<S, E> start : startsBefore(base)) {
@@ -154,8 +154,8 @@ final class CompactionBase<S, E> {
         starts.add(start);
       }
     }
-    if (all.get(all.size() - 1).position() < base.position()
-        && storage.usable(all.get(all.size() - 1)) == null) {
+    if (all.getLast().position() < base.position()
+        && storage.usable(all.getLast()) == null) {
       // After a deploy the oldest snapshot may need a migration.
       starts.add(storage.earliest());
     }

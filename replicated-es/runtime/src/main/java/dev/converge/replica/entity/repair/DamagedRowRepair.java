@@ -53,7 +53,7 @@ final class DamagedRowRepair {
         .thenCompose(
             report ->
                 report.isWhole()
-                    ? runtime.repaired(type.key(id)).thenApply(done -> report)
+                    ? runtime.repaired(type.key(id)).thenApply(_ -> report)
                     : CompletableFuture.completedFuture(report));
   }
 
@@ -96,7 +96,7 @@ final class DamagedRowRepair {
           return count;
         }
         count += page.size();
-        position = page.get(page.size() - 1).position();
+        position = page.getLast().position();
       } catch (DamagedRowException e) {
         count++;
         position = e.position();

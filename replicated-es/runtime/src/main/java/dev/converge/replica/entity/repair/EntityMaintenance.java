@@ -292,7 +292,7 @@ public final class EntityMaintenance {
     }
     return key == null
         ? CompletableFuture.completedFuture(Optional.empty())
-        : compare(key).thenApply(done -> Optional.of(key));
+        : compare(key).thenApply(_ -> Optional.of(key));
   }
 
   /**
@@ -313,7 +313,7 @@ public final class EntityMaintenance {
       String key = keys.get(i);
       // An entity that fails reports that itself, and must not stop the others.
       lanes[i % AT_ONCE] =
-          lanes[i % AT_ONCE].thenCompose(before -> compare(key)).exceptionally(error -> null);
+          lanes[i % AT_ONCE].thenCompose(_ -> compare(key)).exceptionally(_ -> null);
     }
     return CompletableFuture.allOf(lanes);
   }
@@ -345,7 +345,7 @@ public final class EntityMaintenance {
                     }
                     return null;
                   });
-      all = all.thenCombine(asked, (one, two) -> null);
+      all = all.thenCombine(asked, (_, _) -> null);
     }
     return all;
   }

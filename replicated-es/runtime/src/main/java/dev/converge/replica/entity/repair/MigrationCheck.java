@@ -55,11 +55,11 @@ public final class MigrationCheck {
     while (!keys.isEmpty()) {
       for (String key : keys) {
         List<StoredSnapshot> stored = parts.checkpoints().checkpoints(key);
-        if (!stored.isEmpty() && isOlder(stored.get(stored.size() - 1), oldest)) {
+        if (!stored.isEmpty() && isOlder(stored.getLast(), oldest)) {
           check(parts, type, key);
         }
       }
-      keys = parts.rows().keys(type.key(""), keys.get(keys.size() - 1), PAGE);
+      keys = parts.rows().keys(type.key(""), keys.getLast(), PAGE);
     }
   }
 

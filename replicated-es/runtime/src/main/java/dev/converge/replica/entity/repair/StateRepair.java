@@ -94,9 +94,9 @@ final class StateRepair {
     // the old snapshots in between, and which writes none while the key is in the set.
     return runtime
         .repaired(key)
-        .thenApplyAsync(evicted -> replace(type, key, source), runtime.blocking())
-        .thenCompose(changed -> runtime.repaired(key).thenApply(evicted -> changed))
-        .whenComplete((changed, error) -> refolding.remove(key));
+        .thenApplyAsync(_ -> replace(type, key, source), runtime.blocking())
+        .thenCompose(changed -> runtime.repaired(key).thenApply(_ -> changed))
+        .whenComplete((_, _) -> refolding.remove(key));
   }
 
   private boolean replace(EntityType<?, ?, ?> type, String key, String source) {

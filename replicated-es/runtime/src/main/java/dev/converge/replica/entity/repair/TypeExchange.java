@@ -75,7 +75,7 @@ final class TypeExchange {
         .lifetimes()
         .forEach(
             (type, it) ->
-                code.computeIfPresent(type, (name, one) -> one + ", " + it.description()));
+                code.computeIfPresent(type, (_, one) -> one + ", " + it.description()));
     parts.peers().handle(TOPIC, this::respond);
     options.askWith(this::askOnce);
     announce(runtime, ANNOUNCEMENTS);
@@ -111,7 +111,7 @@ final class TypeExchange {
 
   private void askOnce(String member) {
     if (beingAsked.add(member)) {
-      ask(member).whenComplete((found, error) -> beingAsked.remove(member));
+      ask(member).whenComplete((_, _) -> beingAsked.remove(member));
     }
   }
 
@@ -134,7 +134,7 @@ final class TypeExchange {
   /** Returns this node's definitions by type name. */
   Map<String, String> own() {
     Map<String, String> own = new TreeMap<>(code);
-    settings.forEach((type, text) -> own.computeIfPresent(type, (name, one) -> one + ", " + text));
+    settings.forEach((type, text) -> own.computeIfPresent(type, (_, one) -> one + ", " + text));
     return own;
   }
 
@@ -181,7 +181,7 @@ final class TypeExchange {
               exchanges.put(member, next);
               return compare(member, next.heard());
             })
-        .exceptionally(error -> unknown(member, "it did not respond"))
+        .exceptionally(_ -> unknown(member, "it did not respond"))
         .toCompletableFuture();
   }
 

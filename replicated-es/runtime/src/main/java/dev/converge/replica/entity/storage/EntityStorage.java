@@ -227,7 +227,7 @@ public final class EntityStorage<S, E> {
    * @param all the entity's snapshots, newest first
    */
   public EntityMemory<S, E> loadUpTo(VersionVector upTo, List<StoredSnapshot> all) {
-    return loadUpTo(upTo, all, fold -> {});
+    return loadUpTo(upTo, all, _ -> {});
   }
 
   private EntityMemory<S, E> loadUpTo(
@@ -258,7 +258,7 @@ public final class EntityStorage<S, E> {
 
   /** Returns a fold of the rows up to a journal position. */
   FoldSearch.Attempt<S, E> attempt(Load load, @Nullable VersionVector upTo, long lastPosition) {
-    return attempt(load, upTo, lastPosition, fold -> {});
+    return attempt(load, upTo, lastPosition, _ -> {});
   }
 
   private FoldSearch.Attempt<S, E> attempt(

@@ -51,7 +51,7 @@ public final class FoldStart {
     List<VersionVector> all =
         snapshots.stream().map(FoldStart::dotsOf).filter(Objects::nonNull).toList();
     VersionVector covered =
-        all.isEmpty() ? null : withFirstEvents(all.get(all.size() - 1), all.get(0));
+        all.isEmpty() ? null : withFirstEvents(all.getLast(), all.get(0));
     VersionVector present = VersionVector.empty();
     for (LoggedEvent row : rows) {
       Dot dot = dotOf(row);

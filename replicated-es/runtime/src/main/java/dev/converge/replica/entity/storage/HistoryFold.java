@@ -59,7 +59,7 @@ public final class HistoryFold<S, E> {
     /** Returns the position after some events, without regard to finality. */
     public static Position of(VersionVector dots) {
       long[] events = {0};
-      dots.forEach((replica, sequence) -> events[0] += sequence);
+      dots.forEach((_, sequence) -> events[0] += sequence);
       return new Position(events[0], dots, FoldLimits.END_OF_TIME);
     }
   }
@@ -180,7 +180,7 @@ public final class HistoryFold<S, E> {
     } catch (Throwable e) {
       FastPath.FOLD_AHEAD.failed(task.storage().key(), e);
     }
-    long ahead = folded() - 1 - result.get(result.size() - 1).index();
+    long ahead = folded() - 1 - result.getLast().index();
     if (ahead > FEW_AHEAD || folded() - begin.events() >= task.limits().fewEvents()) {
       writer.flush();
     }

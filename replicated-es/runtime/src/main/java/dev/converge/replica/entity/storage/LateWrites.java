@@ -56,7 +56,7 @@ final class LateWrites<S, E> {
     }
     FoldSearch<S, E> search = new FoldSearch<>(storage, snapshots, starts(), needs);
     JournalFold<S, E> fold =
-        search.find(position -> true, storage.attempt(load, null, Long.MAX_VALUE));
+        search.find(_ -> true, storage.attempt(load, null, Long.MAX_VALUE));
     pasts.forEach(fold.memory()::remember);
     summarize(fold, search.needs());
     return fold;
@@ -71,7 +71,7 @@ final class LateWrites<S, E> {
     long distance = load.limits().spacing();
     for (int i = marks.size() - 1; i >= 0; i--) {
       HistoryMark mark = marks.get(i);
-      long behind = marks.get(marks.size() - 1).events() - mark.events();
+      long behind = marks.getLast().events() - mark.events();
       if (TentativeSnapshots.isTentative(mark)) {
         starts.add(mark);
       } else if (behind >= distance && !load.needs().isEmpty()) {
@@ -98,7 +98,7 @@ final class LateWrites<S, E> {
     List<HistoryMark> earlier = marks.stream().filter(mark -> mark.position() <= end).toList();
     JournalFold<S, E> fold =
         new FoldSearch<>(storage, snapshots, earlier, List.of(RefoldNeed.of(author)))
-            .find(position -> true, storage.attempt(load, null, end));
+            .find(_ -> true, storage.attempt(load, null, end));
     AuthorPast<S, E> past = fold.finish().pastOf(author);
     // A stale command asks the entity's memory about the missed events.
     if (past == null || past.isStale()) {

@@ -73,7 +73,7 @@ public final class OldEvents {
             found.addAll(fold(storage, results, new WantedEvents.ByDot(left), needsStates, gone));
             found.sort(Comparator.comparingLong(PastEvent::index));
             if (previous != null && !found.isEmpty()) {
-              previous.put(found.get(found.size() - 1), null);
+              previous.put(found.getLast(), null);
             }
           }
           return found;

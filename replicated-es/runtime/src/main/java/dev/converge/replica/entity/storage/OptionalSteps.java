@@ -77,7 +77,7 @@ public final class OptionalSteps {
   /** Starts a step; the result completes normally however that ends. */
   CompletionStage<Void> start(FastPath path, String key, Supplier<CompletionStage<Void>> step) {
     return CompletableFuture.allOf()
-        .thenCompose(now -> step.get())
+        .thenCompose(_ -> step.get())
         .exceptionallyCompose(
             error -> {
               failed(path, key, error);

@@ -125,7 +125,7 @@ final class OrderedRows {
       found = found.contains(dot) ? found : found.with(dot.replica(), dot.sequence());
     }
     remaining++;
-    Cursor cursor = cursors.computeIfAbsent(row.origin(), origin -> new Cursor());
+    Cursor cursor = cursors.computeIfAbsent(row.origin(), _ -> new Cursor());
     if (cursor.readTo >= cursor.last) {
       boolean hasRoom = cursor.bytes < BUFFER_BYTES;
       if (hasRoom) {
@@ -144,7 +144,7 @@ final class OrderedRows {
     int rows =
         rowsRead == 0
             ? FIRST_PAGE
-            : (int) Math.max(1, Math.min(PAGE, BUFFER_BYTES / (averageBytes() + 1)));
+            : Math.clamp(BUFFER_BYTES / (averageBytes() + 1), 1, PAGE);
     List<LogRow> page = log.entityRows(key, after, rows, BUFFER_BYTES);
     for (LogRow row : page) {
       rowsRead++;
@@ -179,7 +179,7 @@ final class OrderedRows {
     while (empty.buffer.isEmpty() && empty.readTo < empty.last) {
       long after = empty.readTo;
       List<LogRow> page = read(after);
-      long pageEnd = page.isEmpty() ? Long.MAX_VALUE : page.get(page.size() - 1).position();
+      long pageEnd = page.isEmpty() ? Long.MAX_VALUE : page.getLast().position();
       cursors.forEach(
           (origin, cursor) -> {
             if (cursor.readTo >= after && cursor.bytes < BUFFER_BYTES) {

@@ -92,7 +92,7 @@ final class OutcomeCodec {
   /** Writes each replica's dots as runs of equal distances, because there can be thousands. */
   private static void writeDots(BinaryWriter out, List<Dot> dots) {
     Map<ReplicaId, List<Dot>> byReplica = new LinkedHashMap<>();
-    dots.forEach(dot -> byReplica.computeIfAbsent(dot.replica(), r -> new ArrayList<>()).add(dot));
+    dots.forEach(dot -> byReplica.computeIfAbsent(dot.replica(), _ -> new ArrayList<>()).add(dot));
     byReplica.forEach(
         (replica, own) -> {
           writeReplica(out, replica);

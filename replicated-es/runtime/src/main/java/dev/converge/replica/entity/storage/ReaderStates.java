@@ -97,7 +97,7 @@ public final class ReaderStates {
     }
     Readers former = entities.remove(key);
     bytes += size - (former == null ? 0 : former.bytes());
-    evictWhile(oldest -> bytes > maxBytes);
+    evictWhile(_ -> bytes > maxBytes);
     entities.put(key, new Readers(new SoftReference<>(states), size, nanoTime.getAsLong()));
   }
 

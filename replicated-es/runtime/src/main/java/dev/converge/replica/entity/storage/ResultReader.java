@@ -178,7 +178,7 @@ final class ResultReader<S, E> {
       S start = held != null && continues ? held.state() : stateBefore(block);
       if (start != null) {
         if (apply(start, continues ? (int) offset : 0, path, offsets)) {
-          previous.put(found.get(found.size() - 1), continues ? held : null);
+          previous.put(found.getLast(), continues ? held : null);
         }
         return;
       }

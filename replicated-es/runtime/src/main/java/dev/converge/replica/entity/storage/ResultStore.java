@@ -103,7 +103,7 @@ final class ResultStore {
     private View(EntityStorage<?, ?> storage, @Nullable VersionVector folded) {
       EntityKind<?, ?, ?> kind = storage.kind();
       this.key = storage.key();
-      this.definition = definitions.computeIfAbsent(kind.type().name(), name -> definition(kind));
+      this.definition = definitions.computeIfAbsent(kind.type().name(), _ -> definition(kind));
       this.tentative =
           folded == null ? generation : stamp(generation + " " + CborRecords.vector(folded));
     }

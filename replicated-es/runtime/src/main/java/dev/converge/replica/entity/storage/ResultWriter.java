@@ -126,7 +126,7 @@ final class ResultWriter<S, E> {
     state =
         states == null || memory.isOpaque()
             ? null
-            : fold.stateAfter(items.get(items.size() - 1).dot()).orElseThrow();
+            : fold.stateAfter(items.getLast().dot()).orElseThrow();
   }
 
   /** A state takes at most half as much space as the rows that pay for it. */

@@ -31,7 +31,7 @@ public final class AcceptedHoles {
   /** Returns the limits for the logs that are held, as {origin → LSN}. */
   static VersionVector of(FeedCursor cursor, VersionVector held) {
     Map<ReplicaId, Long> limits = new TreeMap<>();
-    held.forEach((origin, end) -> limits.put(origin, cursor.whole().get(entryOf(origin))));
+    held.forEach((origin, _) -> limits.put(origin, cursor.whole().get(entryOf(origin))));
     limits.values().removeIf(lsn -> lsn == 0);
     return VersionVector.of(limits);
   }

@@ -101,7 +101,7 @@ public final class EventIndex {
     List<LogRow> page = logs.marks(lastMarkPosition, MARKS_PAGE);
     while (!page.isEmpty()) {
       for (LogRow row : page) {
-        List<Long> known = marks.computeIfAbsent(row.origin(), origin -> new ArrayList<>());
+        List<Long> known = marks.computeIfAbsent(row.origin(), _ -> new ArrayList<>());
         int at = Collections.binarySearch(known, row.lsn());
         if (at < 0) {
           known.add(-at - 1, row.lsn());
@@ -159,7 +159,7 @@ public final class EventIndex {
     }
 
     private long[] block(long after) {
-      Map<Long, long[]> cached = blocks.computeIfAbsent(origin, log -> new LinkedHashMap<>());
+      Map<Long, long[]> cached = blocks.computeIfAbsent(origin, _ -> new LinkedHashMap<>());
       long[] known = cached.remove(after);
       int filled = known == null ? 0 : known.length;
       int length = (int) Math.min(BLOCK, end - after);
@@ -182,7 +182,7 @@ public final class EventIndex {
       long[] later = {0};
       HybridTimestamp earliest = earliest(read);
       while (earliest != null && earliest.compareTo(position.time()) <= 0) {
-        read = scan(read, position, Long.MAX_VALUE, place -> later[0]++);
+        read = scan(read, position, Long.MAX_VALUE, _ -> later[0]++);
         earliest = earliest(read);
       }
       return read - later[0] - marksUpTo(read) + holesAfter(read);

@@ -168,7 +168,7 @@ final class FinalOrder {
         }
       }
     }
-    log.read = rows.isEmpty() ? log.end : Math.min(log.end, rows.get(rows.size() - 1).lsn());
+    log.read = rows.isEmpty() ? log.end : Math.min(log.end, rows.getLast().lsn());
     look(log);
   }
 

@@ -112,7 +112,7 @@ public final class FinalRows {
     for (FinalOrder.Found one : found) {
       rows.add(new FinalRow(one.place(), one.row(), AcceptedHoles.addedTo(one.cursor(), accepted)));
     }
-    FeedPlace last = found.isEmpty() ? from.last() : found.get(found.size() - 1).place();
+    FeedPlace last = found.isEmpty() ? from.last() : found.getLast().place();
     VersionVector whole = order.whole().merge(AcceptedHoles.removedFrom(from.whole()));
     FeedCursor next =
         last == null ? from : AcceptedHoles.addedTo(new FeedCursor(last, whole), accepted);

@@ -86,7 +86,7 @@ final class MergedOrder {
   /** Reads the row of a chosen event; null if compaction has removed it. */
   @Nullable LogRow row(FeedPlace place) {
     Log log = Objects.requireNonNull(chosen.get(place));
-    Map<Long, LogRow> rows = fetched.computeIfAbsent(log, first -> new TreeMap<>());
+    Map<Long, LogRow> rows = fetched.computeIfAbsent(log, _ -> new TreeMap<>());
     if (!rows.containsKey(place.lsn())) {
       int count = Math.min(chosenPerLog.getOrDefault(log, 1), MAX_ROWS_PER_READ);
       rows.clear();

@@ -129,7 +129,7 @@ public final class MergedRows {
     return read(
         places,
         place -> rows.getOrDefault(place, Optional.empty()).orElse(null),
-        checked(view, from, truncated, position -> slice.count()),
+        checked(view, from, truncated, _ -> slice.count()),
         view.finalTime(),
         places.size() == slice.places().size() && places.size() < limit,
         truncated);

@@ -93,7 +93,7 @@ final class StretchTimes {
   }
 
   private Log log(ReplicaId origin, long held) {
-    Log log = logs.computeIfAbsent(origin, o -> new Log());
+    Log log = logs.computeIfAbsent(origin, _ -> new Log());
     if (held != log.tailTo) {
       extend(origin, log, held);
     }

@@ -106,7 +106,7 @@ public final class WholeBatches {
     List<FinalRow> rows = new ArrayList<>(page.rows());
     rows.addAll(more);
     boolean isAll = more.size() == next.rows().size();
-    FeedCursor end = more.isEmpty() ? page.next() : more.get(more.size() - 1).cursor();
+    FeedCursor end = more.isEmpty() ? page.next() : more.getLast().cursor();
     return new Page(
         rows,
         isAll ? next.next() : end,

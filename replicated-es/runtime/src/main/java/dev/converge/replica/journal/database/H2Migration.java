@@ -185,7 +185,7 @@ final class H2Migration {
    */
   private void requireRoom() throws IOException, SQLException {
     long needed = 0;
-    try (Stream<Path> found = Files.find(folder, 3, (path, about) -> isWaitingToo(path))) {
+    try (Stream<Path> found = Files.find(folder, 3, (path, _) -> isWaitingToo(path))) {
       for (Path each : found.toList()) {
         try (Connection from = H2RowCopier.open(each)) {
           long used = H2RowCopier.used(each, from);

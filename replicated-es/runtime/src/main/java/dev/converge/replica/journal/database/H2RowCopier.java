@@ -152,7 +152,7 @@ final class H2RowCopier {
         + " ("
         + String.join(", ", names)
         + ") VALUES ("
-        + names.stream().map(name -> "?").collect(Collectors.joining(", "))
+        + names.stream().map(_ -> "?").collect(Collectors.joining(", "))
         + ")";
   }
 

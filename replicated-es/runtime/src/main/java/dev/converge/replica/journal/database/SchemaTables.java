@@ -73,7 +73,7 @@ public final class SchemaTables {
         Proxy.newProxyInstance(
             SchemaTables.class.getClassLoader(),
             new Class<?>[] {type},
-            (proxy, method, arguments) -> invoke(target, method, arguments)));
+            (_, method, arguments) -> invoke(target, method, arguments)));
   }
 
   private @Nullable Object invoke(Object target, Method method, Object @Nullable [] arguments)

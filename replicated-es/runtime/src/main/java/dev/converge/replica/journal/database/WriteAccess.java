@@ -21,7 +21,7 @@ public record WriteAccess(WriteLock turns, DataSource source, Guard guard) {
 
   /** Creates an access whose transactions do their own checks. */
   public WriteAccess(WriteLock turns, DataSource source) {
-    this(turns, source, connection -> {});
+    this(turns, source, _ -> {});
   }
 
   /** The body of a transaction. */

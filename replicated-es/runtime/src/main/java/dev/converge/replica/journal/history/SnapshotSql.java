@@ -43,7 +43,7 @@ public final class SnapshotSql {
       return; // compaction may have removed the rows that follow it
     }
     // A rewritten snapshot keeps its date, by which the later ones are thinned.
-    long created = dates.computeIfAbsent(snapshot.position(), position -> snapshot.created());
+    long created = dates.computeIfAbsent(snapshot.position(), _ -> snapshot.created());
     Statements.update(
         connection,
         "DELETE FROM \"snapshot\" WHERE \"persistence_id\" = ? AND \"sequence_number\" = ?",

@@ -130,7 +130,7 @@ public final class EntityRuns {
     try (PreparedStatement query = connection.prepareStatement(BETWEEN)) {
       int limit = 2 * keys.size();
       query.setString(1, keys.get(0));
-      query.setString(2, keys.get(keys.size() - 1));
+      query.setString(2, keys.getLast());
       query.setInt(3, limit);
       try (ResultSet rows = query.executeQuery()) {
         for (int count = 1; incomplete == null && rows.next(); count++) {

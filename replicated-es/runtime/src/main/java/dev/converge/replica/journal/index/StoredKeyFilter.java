@@ -122,7 +122,7 @@ public final class StoredKeyFilter implements AutoCloseable {
       if (keys.size() < PAGE) {
         return true;
       }
-      from = PersistenceIds.behind(keys.get(keys.size() - 1));
+      from = PersistenceIds.behind(keys.getLast());
     }
     return false;
   }

@@ -288,7 +288,7 @@ public interface Job {
     @Override
     @SuppressWarnings("NullAway") // null is the only value of Void
     public Runnable plan(Batch batch) {
-      batch.also(connection -> {}); // a batch that is not empty updates the head
+      batch.also(_ -> {}); // a batch that is not empty updates the head
       return () -> done.complete(null);
     }
   }

@@ -74,7 +74,7 @@ public final class BarrierRelay {
                 .map(response -> response.thenApply(first::complete).toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
         .whenComplete(
-            (all, error) ->
+            (_, _) ->
                 first.completeExceptionally(
                     new MembershipException(request.target + " is unreachable")));
     return first;

@@ -133,7 +133,7 @@ public final class Floors {
   private void store() {
     context.then(
         context.log.putState(STATE, history()),
-        stored -> {},
+        _ -> {},
         error ->
             LOG.debug("cannot store the stable history; retrying with the next sample", error));
   }
@@ -146,8 +146,8 @@ public final class Floors {
         context
             .log
             .promise(time)
-            .thenCompose(promise -> context.log.append((newest, held) -> new LogEntry.Floor(row))),
-        written -> {
+            .thenCompose(_ -> context.log.append((_, _) -> new LogEntry.Floor(row))),
+        _ -> {
           announced = next;
           busy = false;
         },

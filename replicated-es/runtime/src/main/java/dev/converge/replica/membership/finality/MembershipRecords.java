@@ -76,7 +76,7 @@ public final class MembershipRecords {
   void store() {
     context.then(
         context.log.putState(MARKS, summary.encode(context.log.lineage())),
-        stored -> {},
+        _ -> {},
         error ->
             LOG.debug(
                 "cannot store the join and floor records; they are read again at the next"

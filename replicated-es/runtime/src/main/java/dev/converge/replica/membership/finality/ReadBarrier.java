@@ -123,7 +123,7 @@ public final class ReadBarrier {
 
   /** A process that has lost its database to another one would report outdated positions. */
   private static CompletionStage<VersionVector> held(MembershipContext context) {
-    return context.log.verifyOwner().thenApply(verified -> context.log.held());
+    return context.log.verifyOwner().thenApply(_ -> context.log.held());
   }
 
   /** Responds to a peer, unless its epoch is over: it would not ask all present members. */

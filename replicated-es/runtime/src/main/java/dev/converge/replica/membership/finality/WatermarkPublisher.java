@@ -108,12 +108,12 @@ final class WatermarkPublisher {
     } else {
       context.then(
           context.log.promise(time),
-          promise -> {
+          _ -> {
             isStoringUrgent = false;
             onPublished.run();
             publishIfUrgent();
           },
-          error -> isStoringUrgent = false);
+          _ -> isStoringUrgent = false);
     }
   }
 
@@ -151,7 +151,7 @@ final class WatermarkPublisher {
     planned = true;
     context.then(
         context.log.promise(time),
-        promise -> {
+        _ -> {
           planned = false;
           onPublished.run();
           if (!planned && isOwed()) {

@@ -21,7 +21,7 @@ public final class OpenEvents {
   /** Records stored events by the earliest and the latest of their times. */
   public void stored(HybridTimestamp oldest, HybridTimestamp newest, HybridTimestamp finalTime) {
     ranges.removeIf(range -> range.newest.compareTo(finalTime) <= 0);
-    Range last = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
+    Range last = ranges.isEmpty() ? null : ranges.getLast();
     if (last != null
         && (ranges.size() == MAX_RANGES
             || oldest.millis() - last.oldest.millis() < RESOLUTION_MILLIS)) {

@@ -243,6 +243,6 @@ public final class Admissions {
     }
     return next.isEmpty()
         ? CompletableFuture.completedFuture(context.log.held())
-        : context.log.store(next).thenApply(stored -> context.log.held());
+        : context.log.store(next).thenApply(_ -> context.log.held());
   }
 }

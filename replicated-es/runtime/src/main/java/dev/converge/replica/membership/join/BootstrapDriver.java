@@ -101,7 +101,7 @@ public final class BootstrapDriver {
       Membership.Durable set = Membership.first(context.self(), first).durable();
       context.then(
           context.log.putState(Epochs.STATE, MembershipCodec.durable(set)),
-          stored -> {
+          _ -> {
             bootstrap = step.state();
             LOG.info(
                 "{} is a member of the initial replica set {}", context.self(), first.members());
@@ -112,7 +112,7 @@ public final class BootstrapDriver {
       carryOut(step);
     } else {
       context.then(
-          context.log.putState(STATE, after.encode()), stored -> carryOut(step), this::failed);
+          context.log.putState(STATE, after.encode()), _ -> carryOut(step), this::failed);
     }
   }
 

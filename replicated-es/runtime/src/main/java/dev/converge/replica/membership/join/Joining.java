@@ -158,7 +158,7 @@ public final class Joining {
                 () ->
                     context.then(
                         context.link.ask(peer, JoinCodec.FORMER, JoinCodec.rows(rows), LIMIT),
-                        taken -> LOG.info("{} accepted the rows of a former incarnation", peer),
+                        _ -> LOG.info("{} accepted the rows of a former incarnation", peer),
                         error ->
                             LOG.info(
                                 "{} did not accept the rows of a former incarnation: {}",
@@ -215,8 +215,8 @@ public final class Joining {
         context
             .log
             .promise(from.record().time())
-            .thenCompose(promise -> context.log.importEnd(held, states)),
-        ended -> joined(from.record(), membership),
+            .thenCompose(_ -> context.log.importEnd(held, states)),
+        _ -> joined(from.record(), membership),
         this::failed);
   }
 

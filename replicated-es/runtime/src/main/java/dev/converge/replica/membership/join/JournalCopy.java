@@ -53,7 +53,7 @@ public final class JournalCopy {
 
   /** Returns the copied log positions, with which the caller ends the import. */
   public CompletionStage<VersionVector> start() {
-    context.then(target.importBegin(), begun -> request(new byte[0]), done::completeExceptionally);
+    context.then(target.importBegin(), _ -> request(new byte[0]), done::completeExceptionally);
     return done;
   }
 
@@ -106,7 +106,7 @@ public final class JournalCopy {
     bytes += page.body().length;
     context.then(
         target.importPage(page.body()),
-        taken -> {
+        _ -> {
           if (page.cursor().length > 0) {
             request(page.cursor());
           } else {

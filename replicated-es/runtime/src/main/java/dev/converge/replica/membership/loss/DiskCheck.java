@@ -101,7 +101,7 @@ public final class DiskCheck {
       stored = now;
       context.then(
           context.log.putState(STATE, encode(now, false)),
-          done -> {},
+          _ -> {},
           error -> {
             stored = null;
             LOG.warn("cannot store the boot id: {}", error.toString());

@@ -106,7 +106,7 @@ public final class LogAudit {
 
   /** Schedules the comparison of a row with a peer, for when both have it. */
   public void compare(String peer, Dot row) {
-    Deque<Dot> rows = pending.computeIfAbsent(peer, it -> new ArrayDeque<>());
+    Deque<Dot> rows = pending.computeIfAbsent(peer, _ -> new ArrayDeque<>());
     if (rows.size() < MAX_PENDING && !rows.contains(row)) {
       rows.add(row);
     }
@@ -145,7 +145,7 @@ public final class LogAudit {
           compared(peer, row, isSame);
           next(peer);
         },
-        error -> {
+        _ -> {
           compare(peer, row);
           context.later(context.settings.retryInterval().multipliedBy(4), () -> asked.remove(peer));
         });
@@ -158,7 +158,7 @@ public final class LogAudit {
   }
 
   private void compared(String peer, Dot row, boolean isSame) {
-    Set<Dot> rows = differing.computeIfAbsent(peer, it -> new TreeSet<>());
+    Set<Dot> rows = differing.computeIfAbsent(peer, _ -> new TreeSet<>());
     if (isSame) {
       rows.remove(row);
     } else if (rows.add(row)) {

@@ -101,7 +101,7 @@ record LogCopies(ReplicaLog former, ReplicaLog present, ReplicaId origin) {
         if (row == null) {
           return false;
         } else if (row.entry() instanceof LogEntry.Event event && !isErased(event.key())) {
-          requests.computeIfAbsent(event.key(), key -> new HashSet<>()).add(requestOf(event));
+          requests.computeIfAbsent(event.key(), _ -> new HashSet<>()).add(requestOf(event));
         }
       }
       return requests.entrySet().stream().allMatch(it -> arePresent(it.getKey(), it.getValue()));

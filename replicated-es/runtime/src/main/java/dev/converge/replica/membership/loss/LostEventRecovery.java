@@ -300,7 +300,7 @@ public final class LostEventRecovery {
     String doubt = String.join(", and ", found);
     context.then(
         context.log.putState(doubtState(former), encodeDoubt(doubt)),
-        stored -> {
+        _ -> {
           doubts.put(former.self(), doubt);
           LOG.error(describe(former.self(), doubt));
           next.run();
@@ -313,7 +313,7 @@ public final class LostEventRecovery {
         left.isEmpty()
             ? context.log.putState(doneState(former), new byte[] {1})
             : context.log.putState(blockedState(former), BlockedEntity.encode(left)),
-        stored -> finished(former, left),
+        _ -> finished(former, left),
         error -> again(error, () -> store(former, left)));
   }
 

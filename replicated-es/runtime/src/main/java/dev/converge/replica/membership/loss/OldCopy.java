@@ -82,7 +82,7 @@ public final class OldCopy {
         context.then(
             context.link.ask(member.name(), MajorityReads.TOPIC, new byte[0], LIMIT),
             bytes -> onResponse(bytes, quorum),
-            error -> {}); // it is unreachable, or unsure of its own database
+            _ -> {}); // it is unreachable, or unsure of its own database
       }
     }
     context.later(context.settings.retryInterval(), () -> ask(set, quorum));

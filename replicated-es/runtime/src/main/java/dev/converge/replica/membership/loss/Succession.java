@@ -291,11 +291,11 @@ public final class Succession {
     ReplicaId chosen = context.nextIncarnation();
     context.then(
         context.log.putState(STATE, new Choice(chosen, false).encode()),
-        stored -> {
+        _ -> {
           isStoring = false;
           successor = chosen;
         },
-        error -> isStoring = false); // the journal logs the cause
+        _ -> isStoring = false); // the journal logs the cause
   }
 
   private void onResponse(
@@ -335,7 +335,7 @@ public final class Succession {
       successor = null;
       context.then(
           context.log.putState(STATE, new Choice(context.self(), false).encode()),
-          stored -> {},
+          _ -> {},
           error ->
               LOG.debug(
                   "cannot discard the successor; it is discarded at the next start: {}",

@@ -122,7 +122,7 @@ final class TailReader {
 
   private List<EventRecord> eventsOf(String key) {
     first = events.isEmpty() ? position : first;
-    return events.computeIfAbsent(key, entity -> new ArrayList<>());
+    return events.computeIfAbsent(key, _ -> new ArrayList<>());
   }
 
   private void finish(List<Unit> units) {

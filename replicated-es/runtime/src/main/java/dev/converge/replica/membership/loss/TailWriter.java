@@ -230,7 +230,7 @@ final class TailWriter {
 
   private void block(Unit unit, String cause, Hold hold) {
     for (String key : unit.events().keySet()) {
-      blocked.computeIfAbsent(key, it -> new BlockedEntity(key, unit.lsn(), cause, Map.of()));
+      blocked.computeIfAbsent(key, _ -> new BlockedEntity(key, unit.lsn(), cause, Map.of()));
       holds.merge(key, hold, BinaryOperator.maxBy(Comparator.naturalOrder()));
     }
   }

@@ -61,7 +61,7 @@ public final class UnconfirmedRows {
     after = position;
     context.then(
         context.log.putState(STATE, encode(context.self(), position)),
-        stored -> {},
+        _ -> {},
         error -> LOG.warn("cannot store which rows are unconfirmed: {}", error.toString()));
   }
 

@@ -166,7 +166,7 @@ public final class Epochs {
     closing.addAll(more);
     context.then(
         context.log.putState(STATE, MembershipCodec.durable(membership.durable())),
-        stored -> apply(input),
+        _ -> apply(input),
         this::failed);
   }
 
@@ -218,7 +218,7 @@ public final class Epochs {
     } else {
       context.then(
           context.log.putState(STATE, MembershipCodec.durable(trimmed(step.state()).durable())),
-          stored -> carryOut(step),
+          _ -> carryOut(step),
           this::failed);
     }
   }

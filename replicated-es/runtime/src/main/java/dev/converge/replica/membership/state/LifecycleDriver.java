@@ -196,7 +196,7 @@ public final class LifecycleDriver {
     busy = true;
     context.then(
         context.log.promise(raise.time()),
-        promise -> {
+        _ -> {
           busy = false;
           next();
         },

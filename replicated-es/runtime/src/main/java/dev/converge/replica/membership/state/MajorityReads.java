@@ -80,7 +80,7 @@ public final class MajorityReads {
         context.then(
             context.link.ask(member.name(), TOPIC, new byte[0], ROUND),
             bytes -> round.onResponse(bytes, member),
-            error -> {});
+            _ -> {});
       }
     }
     context.later(ROUND, round::end);

@@ -100,7 +100,7 @@ public final class MembershipContext {
   @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
   public void runOrFail(CompletableFuture<?> response, Runnable task) {
     requests.add(response);
-    response.whenComplete((value, error) -> requests.remove(response));
+    response.whenComplete((_, _) -> requests.remove(response));
     if (isLoopClosed) {
       failRequests();
       return;

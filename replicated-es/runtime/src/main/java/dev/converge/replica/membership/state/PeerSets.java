@@ -115,7 +115,7 @@ public final class PeerSets {
       stored = blocking;
       context.then(
           context.log.putState(STATE, encode(blocking)),
-          done -> {},
+          _ -> {},
           error -> LOG.warn("cannot store the peers of other replica sets: {}", error.toString()));
     }
   }

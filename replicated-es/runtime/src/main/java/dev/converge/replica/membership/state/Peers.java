@@ -143,7 +143,7 @@ public final class Peers {
             out -> out.list(addresses.entrySet(), (o, e) -> o.text(e.getKey()).text(e.getValue())));
     context.then(
         context.log.putState(STATE, bytes),
-        stored -> {},
+        _ -> {},
         error ->
             LOG.warn(
                 "cannot store peer addresses: {}; they will be discovered again",

@@ -32,7 +32,7 @@ public final class SharedValue {
 
   /** Passes the values that peers send to {@code merge}, and stores the result. */
   public void receive(Consumer<byte[]> merge) {
-    context.link.onAsk(name, (from, body) -> received(merge, body));
+    context.link.onAsk(name, (_, body) -> received(merge, body));
   }
 
   private CompletionStage<byte[]> received(Consumer<byte[]> merge, byte[] body) {
@@ -41,7 +41,7 @@ public final class SharedValue {
     } catch (WireException e) {
       return CompletableFuture.failedFuture(e);
     }
-    return context.log.putState(name, encoded.get()).thenApply(stored -> new byte[0]);
+    return context.log.putState(name, encoded.get()).thenApply(_ -> new byte[0]);
   }
 
   /** Records that the value has grown. */
@@ -60,13 +60,13 @@ public final class SharedValue {
     if (!isStored) {
       isStored = true;
       context.then(
-          context.log.putState(name, encoded.get()), done -> {}, error -> isStored = false);
+          context.log.putState(name, encoded.get()), _ -> {}, _ -> isStored = false);
     }
     for (String peer : context.link.peers()) {
       context
           .link
           .replicaOf(peer)
-          .filter(it -> context.link.isReachable(peer))
+          .filter(_ -> context.link.isReachable(peer))
           .ifPresent(this::inform);
     }
   }
@@ -76,8 +76,8 @@ public final class SharedValue {
       Duration limit = context.settings.patience();
       context.then(
           context.link.ask(peer.name(), name, encoded.get(), limit),
-          done -> {},
-          error -> context.later(limit, () -> informed.remove(peer)));
+          _ -> {},
+          _ -> context.later(limit, () -> informed.remove(peer)));
     }
   }
 }

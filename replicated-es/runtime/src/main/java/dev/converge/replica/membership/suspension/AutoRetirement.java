@@ -229,7 +229,7 @@ public final class AutoRetirement {
               propose(silent, set);
             }
           },
-          error -> {}); // the next round asks again
+          _ -> {}); // the next round asks again
     }
   }
 
@@ -270,7 +270,7 @@ public final class AutoRetirement {
         action == Action.RETIRE
             ? proposals.retire(silent, false, context.settings.patience())
             : proposals.suspend(silent),
-        next -> isProposing = false,
+        _ -> isProposing = false,
         error -> {
           isProposing = false;
           LOG.warn("cannot {} {} yet: {}", action.verb, silent, error.getMessage());

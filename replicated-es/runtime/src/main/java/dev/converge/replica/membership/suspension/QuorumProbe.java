@@ -63,7 +63,7 @@ final class QuorumProbe {
               responses.put(member, new Response(held, epoch, now, context.nanos()));
               onResponse.run();
             },
-            error -> {
+            _ -> {
               asked.remove(member);
               responses.remove(member);
             });

@@ -148,12 +148,12 @@ public final class Reopening {
     context.then(
         // Commits after every write that the seal has not stopped.
         context.log.putState(STATE, next.encode()),
-        stored -> {
+        _ -> {
           isStored = true;
           withdrawIfOvertaken();
           changed.run();
         },
-        error -> context.later(context.settings.retryInterval(), () -> store(request)));
+        _ -> context.later(context.settings.retryInterval(), () -> store(request)));
   }
 
   /**
@@ -197,13 +197,13 @@ public final class Reopening {
       context.clock.observe(record.time());
       context.then(
           context.log.promise(context.clock.now()),
-          promise -> {
+          _ -> {
             isRaising = false;
             LOG.info("{} has reopened its log", self);
             seal();
             changed.run();
           },
-          error -> isRaising = false);
+          _ -> isRaising = false);
     }
   }
 }

@@ -279,7 +279,7 @@ public final class Resumption {
                         : CompletableFuture.failedFuture(
                             new MembershipException(
                                 peer + " sent fewer rows than it had reported"))),
-        done -> {
+        _ -> {
           copy = null;
           copiedFor = target.self();
           advance();

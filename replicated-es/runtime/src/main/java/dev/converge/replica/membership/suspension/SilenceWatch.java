@@ -54,7 +54,7 @@ public final class SilenceWatch {
     boolean isOverdue = true;
     for (Map.Entry<ReplicaId, Silence> member : silent.entrySet()) {
       long detection = Math.min(member.getValue().detection().toNanos(), now - observedSince);
-      long start = since.computeIfAbsent(member.getKey(), it -> now - detection);
+      long start = since.computeIfAbsent(member.getKey(), _ -> now - detection);
       isOverdue &= now - start >= member.getValue().limit().toNanos();
     }
     return isOverdue ? new TreeSet<>(silent.keySet()) : new TreeSet<>();

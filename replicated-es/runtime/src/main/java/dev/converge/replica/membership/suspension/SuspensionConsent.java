@@ -46,7 +46,7 @@ public final class SuspensionConsent {
     context.log.state(STATE).map(SuspensionConsent::decode).ifPresent(consenting::addAll);
     context.link.onAsk(
         STATE,
-        (from, body) -> CompletableFuture.completedFuture(isOn ? encode(consenting) : new byte[0]));
+        (_, _) -> CompletableFuture.completedFuture(isOn ? encode(consenting) : new byte[0]));
   }
 
   /** Handles a handshake, before which the peer may have restarted with other settings. */
@@ -67,7 +67,7 @@ public final class SuspensionConsent {
     if (!isStored) {
       isStored = true;
       context.then(
-          context.log.putState(STATE, encode(consenting)), done -> {}, error -> isStored = false);
+          context.log.putState(STATE, encode(consenting)), _ -> {}, _ -> isStored = false);
     }
   }
 
@@ -93,7 +93,7 @@ public final class SuspensionConsent {
           }
           isStored &= before.equals(consenting);
         },
-        error -> context.later(limit, () -> asked.remove(peer)));
+        _ -> context.later(limit, () -> asked.remove(peer)));
   }
 
   /** Of two members, neither is a majority. */

@@ -91,7 +91,7 @@ public final class Tail {
       List<LogRow> page = log.log(origin, lsn, PAGE, PAGE_BYTES);
       lsn += page.size();
       require(
-          !page.isEmpty() && page.get(page.size() - 1).lsn() == lsn,
+          !page.isEmpty() && page.getLast().lsn() == lsn,
           "rows of " + origin + " that the members lack are compacted");
       for (LogRow row : page) {
         if (row.entry() instanceof LogEntry.Event event) {
@@ -121,7 +121,7 @@ public final class Tail {
     List<EventRecord> records = new ArrayList<>();
     for (List<LogRow> page = log.entityRows(key, 0, PAGE);
         !page.isEmpty();
-        page = log.entityRows(key, page.get(page.size() - 1).position(), PAGE)) {
+        page = log.entityRows(key, page.getLast().position(), PAGE)) {
       for (LogRow row : page) {
         if (row.lsn() <= kept.get(row.origin())
             && row.entry() instanceof LogEntry.Event event

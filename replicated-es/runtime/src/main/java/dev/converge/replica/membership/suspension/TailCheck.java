@@ -73,6 +73,6 @@ final class TailCheck {
             obstacle = "has another version of the log of " + row.replica();
           }
         },
-        error -> isAsking = false);
+        _ -> isAsking = false);
   }
 }

@@ -19,7 +19,7 @@ record CodePattern(DoublePredicate condition, String template) {
 
   /** One instance, so that sections without a condition are equal if their templates are. */
   @SuppressWarnings("UnnecessaryLambda")
-  private static final DoublePredicate ALWAYS = value -> true;
+  private static final DoublePredicate ALWAYS = _ -> true;
 
   private static final Pattern TOKEN =
       Pattern.compile(

@@ -51,7 +51,7 @@ public final class DateEvidence {
                   if (!date.equals(otherDate)) {
                     differences.computeIfAbsent(
                         List.of(one, other),
-                        pair ->
+                        _ ->
                             ("The date " + here + " is ambiguous: it can mean " + date + " or ")
                                 + (otherDate + ". Pass " + option(one) + " or " + option(other)));
                   }

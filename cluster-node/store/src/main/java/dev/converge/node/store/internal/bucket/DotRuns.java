@@ -41,7 +41,7 @@ public final class DotRuns {
     Map<ReplicaId, Numbers> byReplica = new HashMap<>();
     context.forEachRun(
         (replica, first, last) -> {
-          Numbers own = byReplica.computeIfAbsent(replica, r -> new Numbers());
+          Numbers own = byReplica.computeIfAbsent(replica, _ -> new Numbers());
           own.add(first);
           own.add(last);
         });
@@ -61,7 +61,7 @@ public final class DotRuns {
     private final Map<ReplicaId, Numbers> byReplica = new HashMap<>();
 
     void add(ReplicaId replica, long sequence) {
-      byReplica.computeIfAbsent(replica, r -> new Numbers()).add(sequence);
+      byReplica.computeIfAbsent(replica, _ -> new Numbers()).add(sequence);
     }
 
     DotRuns runs() {

@@ -40,9 +40,9 @@ public final class PeerTracker {
   private final Set<String> configured;
   private final Map<String, Peer> peers = new TreeMap<>();
 
-  private volatile Predicate<String> isRetired = name -> false;
+  private volatile Predicate<String> isRetired = _ -> false;
   private volatile Supplier<Optional<Set<String>>> otherMembers = Optional::empty;
-  private volatile Predicate<String> isSuspended = name -> false;
+  private volatile Predicate<String> isSuspended = _ -> false;
 
   /** Creates a tracker for which all peers are absent. */
   public PeerTracker(Set<String> configured) {
@@ -90,7 +90,7 @@ public final class PeerTracker {
   }
 
   private Peer peer(String name) {
-    return peers.computeIfAbsent(name, absent -> new Peer());
+    return peers.computeIfAbsent(name, _ -> new Peer());
   }
 
   /**

@@ -22,7 +22,7 @@ public final class LogWindow {
 
   /** Records an appended row. */
   public void added(int bucket, long number, int bytes) {
-    starts.computeIfAbsent(bucket, same -> new Start(number, logged));
+    starts.computeIfAbsent(bucket, _ -> new Start(number, logged));
     logged += bytes;
   }
 

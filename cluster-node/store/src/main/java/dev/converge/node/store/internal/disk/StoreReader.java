@@ -133,7 +133,7 @@ public final class StoreReader {
     if (loadingBytes.tryAcquire(bytes)) {
       joining.add(
           CompletableFuture.runAsync(() -> join(parts), LOADERS)
-              .whenComplete((done, error) -> loadingBytes.release(bytes)));
+              .whenComplete((_, _) -> loadingBytes.release(bytes)));
     } else {
       join(parts);
     }

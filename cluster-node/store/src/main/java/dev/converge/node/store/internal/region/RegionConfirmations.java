@@ -40,17 +40,17 @@ final class RegionConfirmations {
     WriteReceipt write = request.receipt();
     return share
         .confirm(write.bucket(), write.base(), write.delta(), request.consistency())
-        .thenApply(done -> Empty.VALUE);
+        .thenApply(_ -> Empty.VALUE);
   }
 
   /** Returns a write's result once it has reached its level, as {@code DistributedData} does. */
   <T> CompletionStage<T> complete(WriteReceipt receipt, Consistency consistency, T result) {
     if (!receipt.isSaved()) {
-      return StoreWire.unknownOutcome(result).thenApply(done -> result);
+      return StoreWire.unknownOutcome(result).thenApply(_ -> result);
     }
     return receipt.regions() == 1
         ? CompletableFuture.completedFuture(result)
-        : confirm(receipt, consistency, result).thenApply(done -> result);
+        : confirm(receipt, consistency, result).thenApply(_ -> result);
   }
 
   private CompletionStage<Void> confirm(
@@ -60,7 +60,7 @@ final class RegionConfirmations {
         .withTimeout(CONFIRM.timeout().plus(consistency.timeout()))
         .call(shares.region, partition, new Confirm(receipt, consistency))
         .handle(
-            (done, error) -> {
+            (_, error) -> {
               if (error == null) {
                 return null;
               }

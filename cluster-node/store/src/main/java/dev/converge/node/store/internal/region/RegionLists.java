@@ -68,7 +68,7 @@ final class RegionLists {
               Optional<String> next =
                   page.size() == all.size() && all.size() < limit
                       ? Optional.empty()
-                      : Optional.of(page.get(page.size() - 1).key());
+                      : Optional.of(page.getLast().key());
               return (valueBytes > 0 ? withValues(page) : withoutValues(page))
                   .thenApply(entries -> new RegionStore.Page(entries, next));
             });

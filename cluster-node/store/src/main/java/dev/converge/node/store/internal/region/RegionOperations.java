@@ -106,7 +106,7 @@ final class RegionOperations {
 
   /** For all hosted partitions together, so that its limits are the worker's. */
   private final RecentRequests<Results> recent =
-      new RecentRequests<>(System::nanoTime, results -> false);
+      new RecentRequests<>(System::nanoTime, _ -> false);
 
   RegionOperations(ShareLocator shares) {
     this.shares = shares;
@@ -135,7 +135,7 @@ final class RegionOperations {
     Map<Integer, List<Integer>> byPartition = new TreeMap<>();
     for (RegionStore.Operation operation : operations) {
       byPartition
-          .computeIfAbsent(shares.partitionOf(operation.key()), it -> new ArrayList<>())
+          .computeIfAbsent(shares.partitionOf(operation.key()), _ -> new ArrayList<>())
           .add(results.size());
       results.add(new CompletableFuture<>());
     }
@@ -153,7 +153,7 @@ final class RegionOperations {
                   valueChars,
                   offsets.stream().map(offset -> change(operations.get(offset))).toList());
           checked
-              .thenCompose(done -> WRITE.call(shares.region, partition, request))
+              .thenCompose(_ -> WRITE.call(shares.region, partition, request))
               .thenApply(Wire::reader)
               .thenAccept(in -> offsets.forEach(offset -> read(in, results.get(offset))))
               .exceptionally(
@@ -173,7 +173,7 @@ final class RegionOperations {
     return CHECK
         .call(shares.region, partition, name)
         .handle(
-            (done, error) -> {
+            (_, error) -> {
               if (error != null && Failures.cause(error) instanceof DuplicateRequestException e) {
                 throw e;
               }
@@ -222,7 +222,7 @@ final class RegionOperations {
         request.name().isPresent()
             ? recent.once(
                 request.name().get().part(share.number()),
-                unfinished -> runAll(share, request),
+                _ -> runAll(share, request),
                 it -> it.isKept() ? it.bytes().size() : RecentRequests.NOT_KEPT)
             : runAll(share, request);
     return results.thenApply(it -> it.bytes().toArrayUnsafe());
@@ -282,11 +282,11 @@ final class RegionOperations {
   /** Selects all values if they fit; else the last of each key if those fit; else none. */
   private static Predicate<Outcome> shown(List<Outcome> outcomes, long chars) {
     if (fit(outcomes, chars)) {
-      return outcome -> true;
+      return _ -> true;
     }
     Map<String, Outcome> last = new HashMap<>();
     outcomes.stream().filter(it -> it.failure() == null).forEach(it -> last.put(it.key(), it));
-    return fit(last.values(), chars) ? it -> last.get(it.key()) == it : it -> false;
+    return fit(last.values(), chars) ? it -> last.get(it.key()) == it : _ -> false;
   }
 
   private static boolean fit(Collection<Outcome> outcomes, long chars) {

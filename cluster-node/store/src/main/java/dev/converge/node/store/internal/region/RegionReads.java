@@ -142,7 +142,7 @@ final class RegionReads {
     LocalBucket bucket = share.local().bucket(Buckets.of(find.key()));
     Set<String> names = new TreeSet<>(Set.of(find.region()));
     DotRuns.of(Buckets.context(bucket.state()))
-        .forEachRun((replica, first, last) -> names.add(replica.name()));
+        .forEachRun((replica, _, _) -> names.add(replica.name()));
     names.removeIf(name -> !share.isRetired(name));
     return CompletableFuture.completedFuture(List.copyOf(names));
   }

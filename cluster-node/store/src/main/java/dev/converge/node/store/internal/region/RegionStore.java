@@ -311,7 +311,7 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
 
   @Override
   public Subscription subscribePrefix(String prefix, Consumer<Change> listener) {
-    return subscribePrefix(prefix, listener, keys -> {});
+    return subscribePrefix(prefix, listener, _ -> {});
   }
 
   @Override

@@ -30,7 +30,7 @@ final class RegionSubscription implements DistributedData.Subscription {
 
   /** Creates a subscription to a key. */
   RegionSubscription(String key, Consumer<DistributedData.Change> listener) {
-    this(key, 0, listener, count -> {});
+    this(key, 0, listener, _ -> {});
   }
 
   /** Creates a subscription to a prefix, whose keys are in so many partitions. */

@@ -168,7 +168,7 @@ final class RegionUpdates {
               return new Done<>(
                   write.step().valueOf(key), WriteReceipt.of(share, write, isAwaited));
             });
-    applied.thenCompose(Done::receipt).whenComplete((receipt, error) -> hold.close());
+    applied.thenCompose(Done::receipt).whenComplete((_, _) -> hold.close());
     return applied;
   }
 
@@ -227,7 +227,7 @@ final class RegionUpdates {
     try {
       share.update(
           key,
-          (value, writer) -> {
+          (value, _) -> {
             given.add(value);
             throw new Declined();
           });
@@ -249,7 +249,7 @@ final class RegionUpdates {
         reservations.remove(new Reservation(version.opening(), request.reservation()));
     V delta = StoreWire.decodeDelta(key, request.delta(), request.isDeletion());
     Mutation<V> ifUnchanged =
-        (value, writer) -> {
+        (value, _) -> {
           if (!Version.of(share, value.causal()).equals(version)) {
             throw new Declined();
           }
@@ -289,7 +289,7 @@ final class RegionUpdates {
               return used.completeOnTimeout(false, RESERVATION.toMillis(), TimeUnit.MILLISECONDS);
             })
         .whenComplete(
-            (isUsed, error) -> {
+            (_, error) -> {
               reservations.remove(reservation);
               if (error != null) {
                 response.completeExceptionally(error);

@@ -24,6 +24,6 @@ final class Stages {
   static <T> CompletionStage<List<T>> all(Stream<CompletionStage<T>> stages) {
     List<CompletableFuture<T>> futures = stages.map(CompletionStage::toCompletableFuture).toList();
     return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
+        .thenApply(_ -> futures.stream().map(CompletableFuture::join).toList());
   }
 }

@@ -32,14 +32,14 @@ final class SubscriberIndex {
     if (watch.isPrefix) {
       byPrefix.add(watch);
     } else {
-      byKey.computeIfAbsent(watch.name, key -> new LinkedHashSet<>()).add(watch);
+      byKey.computeIfAbsent(watch.name, _ -> new LinkedHashSet<>()).add(watch);
     }
   }
 
   void remove(RegionSubscription watch) {
     if (!watch.isPrefix) {
       byKey.computeIfPresent(
-          watch.name, (key, all) -> all.remove(watch) && all.isEmpty() ? null : all);
+          watch.name, (_, all) -> all.remove(watch) && all.isEmpty() ? null : all);
       if (!wants(watch.name)) {
         reported.remove(watch.name);
       }

@@ -111,7 +111,7 @@ final class SubscriptionFollower implements Subscription.Subscriber {
         (share, token) ->
             share
                 .whileOpen(share.changes.await(token, POLL))
-                .thenApplyAsync(hasChanges -> share.changes.after(token), shares.executor));
+                .thenApplyAsync(_ -> share.changes.after(token), shares.executor));
   }
 
   void add(RegionSubscription watch) {
@@ -139,7 +139,7 @@ final class SubscriptionFollower implements Subscription.Subscriber {
   }
 
   private List<RegionSubscription> mark(String key) {
-    return due.computeIfAbsent(key, it -> new ArrayList<>(0));
+    return due.computeIfAbsent(key, _ -> new ArrayList<>(0));
   }
 
   @Override

@@ -74,7 +74,7 @@ public final class ChangeLog {
     waiting.add(changed);
     return changed
         .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .whenComplete((hasChanges, error) -> forget(changed));
+        .whenComplete((_, _) -> forget(changed));
   }
 
   @SuppressWarnings("CollectionUndefinedEquality") // identity is meant

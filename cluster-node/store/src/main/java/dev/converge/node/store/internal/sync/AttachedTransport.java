@@ -21,8 +21,8 @@ public final class AttachedTransport implements PeerTransport {
   private final String self;
   private final Map<String, Member> members = new ConcurrentHashMap<>();
   private volatile long uid;
-  private volatile Consumer<byte[]> receiver = message -> {};
-  private volatile Consumer<String> listener = peer -> {};
+  private volatile Consumer<byte[]> receiver = _ -> {};
+  private volatile Consumer<String> listener = _ -> {};
 
   public AttachedTransport(String self) {
     this.self = self;
