@@ -13,14 +13,13 @@ class HallTest {
   @Test
   void allReplicasConverge() {
     EntityLaws.of(new Hall().model())
-        .events(
-            random -> {
-              String seat = "A" + random.nextInt(3);
-              String person = random.nextBoolean() ? "ada" : "bob";
-              return random.nextInt(3) == 0
-                  ? new SeatEvent.Released(seat, person)
-                  : new SeatEvent.Booked(seat, person);
-            })
+        .events(random -> {
+          String seat = "A" + random.nextInt(3);
+          String person = random.nextBoolean() ? "ada" : "bob";
+          return random.nextInt(3) == 0
+              ? new SeatEvent.Released(seat, person)
+              : new SeatEvent.Booked(seat, person);
+        })
         .check();
   }
 

@@ -12,12 +12,11 @@ class RoomTest {
   @Test
   void allNodesEndWithTheSameBookings() {
     EntityLaws.of(Room.TYPE)
-        .events(
-            random ->
-                new Room.Booked(
-                    "1" + random.nextInt(2) + ":00",
-                    random.nextBoolean() ? "ada" : "bob",
-                    1 + random.nextInt(4)))
+        .events(random ->
+            new Room.Booked(
+                "1" + random.nextInt(2) + ":00",
+                random.nextBoolean() ? "ada" : "bob",
+                1 + random.nextInt(4)))
         .check();
   }
 

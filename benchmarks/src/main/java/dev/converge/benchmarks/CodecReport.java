@@ -1,12 +1,12 @@
 package dev.converge.benchmarks;
 
 import dev.converge.engine.fold.EventContext;
+import dev.converge.entity.internal.KitChecks;
+import dev.converge.entity.internal.StoredStates;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
-import dev.converge.entity.internal.KitChecks;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.StateCodec;
-import dev.converge.entity.internal.StoredStates;
 import java.io.File;
 import java.lang.management.ManagementFactory;
 import java.net.URL;

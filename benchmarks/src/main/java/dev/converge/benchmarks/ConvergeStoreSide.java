@@ -9,10 +9,10 @@ import dev.converge.node.store.Consistency;
 import dev.converge.node.store.Element;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.Mutation;
+import dev.converge.node.store.StoreType;
 import dev.converge.node.store.internal.ReplicatedStore;
 import dev.converge.node.store.internal.StoreDatabase;
 import dev.converge.node.store.internal.StoreLimits;
-import dev.converge.node.store.StoreType;
 import dev.converge.pekko.NodeClock;
 import dev.converge.replica.connection.ConnectionSettings;
 import dev.converge.replica.connection.PeerConnections;
@@ -93,12 +93,11 @@ final class ConvergeStoreSide implements StoreSide {
     PeerConnections own =
         PeerConnections.start(system, name, ConnectionSettings.at("127.0.0.1", Secret.NONE));
     store.connect(own.channel(0), Set::of);
-    connections.forEach(
-        (peer, theirs) -> {
-          own.call(peer, theirs.address());
-          theirs.call(name, own.address());
-          Waiting.until("a connection", 30_000, () -> own.isUp(peer) && theirs.isUp(name));
-        });
+    connections.forEach((peer, theirs) -> {
+      own.call(peer, theirs.address());
+      theirs.call(name, own.address());
+      Waiting.until("a connection", 30_000, () -> own.isUp(peer) && theirs.isUp(name));
+    });
     connections.put(name, own);
   }
 

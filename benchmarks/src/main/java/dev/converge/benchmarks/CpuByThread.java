@@ -54,10 +54,8 @@ final class CpuByThread {
         .map(group -> Map.entry(group.getKey(), group.getValue() - start.used(group.getKey())))
         .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
         .limit(6)
-        .map(
-            group ->
-                String.format(
-                    Locale.ROOT, "%s %.0f", group.getKey(), group.getValue() / 1e3 / events))
+        .map(group ->
+            String.format(Locale.ROOT, "%s %.0f", group.getKey(), group.getValue() / 1e3 / events))
         .collect(Collectors.joining(", "));
   }
 

@@ -112,12 +112,11 @@ public final class CrdtReport {
     System.out.println(
         "| type | operation | size | Converge, ns | Pekko, ns | Pekko / Converge | |");
     System.out.println("| --- | --- | --- | --- | --- | --- | --- |");
-    pairs.forEach(
-        (row, pair) -> {
-          if (pair.ours != null && pair.theirs != null) {
-            System.out.println(line(row, pair));
-          }
-        });
+    pairs.forEach((row, pair) -> {
+      if (pair.ours != null && pair.theirs != null) {
+        System.out.println(line(row, pair));
+      }
+    });
   }
 
   private static String line(String row, Pair pair) {

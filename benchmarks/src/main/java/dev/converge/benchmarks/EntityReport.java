@@ -56,44 +56,41 @@ public final class EntityReport {
     List<String> rows = report.list("rows", "hot,many,convergence,idle,recovery");
     int events = report.number("events", 20_000);
     int seconds = report.number("seconds", 30);
-    sides.forEach(
-        (name, factory) -> {
-          EntityRows.Databases databases = () -> open(name);
-          if (rows.contains("hot")) {
-            report.row(
-                "one entity: events/s written / on all three; CPU µs each",
-                name,
-                () -> EntityRows.throughput(factory, databases, 1, events).toString());
-          }
-          if (rows.contains("many")) {
-            report.row(
-                "1,000 entities: events/s written / on all three; CPU µs each",
-                name,
-                () -> EntityRows.throughput(factory, databases, 1_000, events).toString());
-          }
-          if (rows.contains("convergence")) {
-            report.row(
-                "convergence at 200 commands/s on 100 entities, ms p50 / p99",
-                name,
-                () -> EntityRows.convergence(factory, databases, seconds));
-          }
-          if (rows.contains("idle")) {
-            int idle =
-                isConverge(name)
-                    ? report.number("idle", 10_000)
-                    : report.number("pekkoIdle", 1_000);
-            report.row(
-                "idle entities × 3: number; queries/s a node; heap bytes an entity and replica",
-                name,
-                () -> idle + "; " + String.join("; ", EntityRows.idle(factory, databases, idle)));
-          }
-          if (rows.contains("recovery")) {
-            report.row(
-                "recovery of an entity with 10,000 events, ms",
-                name,
-                () -> EntityRows.recovery(factory, databases, 10_000));
-          }
-        });
+    sides.forEach((name, factory) -> {
+      EntityRows.Databases databases = () -> open(name);
+      if (rows.contains("hot")) {
+        report.row(
+            "one entity: events/s written / on all three; CPU µs each",
+            name,
+            () -> EntityRows.throughput(factory, databases, 1, events).toString());
+      }
+      if (rows.contains("many")) {
+        report.row(
+            "1,000 entities: events/s written / on all three; CPU µs each",
+            name,
+            () -> EntityRows.throughput(factory, databases, 1_000, events).toString());
+      }
+      if (rows.contains("convergence")) {
+        report.row(
+            "convergence at 200 commands/s on 100 entities, ms p50 / p99",
+            name,
+            () -> EntityRows.convergence(factory, databases, seconds));
+      }
+      if (rows.contains("idle")) {
+        int idle =
+            isConverge(name) ? report.number("idle", 10_000) : report.number("pekkoIdle", 1_000);
+        report.row(
+            "idle entities × 3: number; queries/s a node; heap bytes an entity and replica",
+            name,
+            () -> idle + "; " + String.join("; ", EntityRows.idle(factory, databases, idle)));
+      }
+      if (rows.contains("recovery")) {
+        report.row(
+            "recovery of an entity with 10,000 events, ms",
+            name,
+            () -> EntityRows.recovery(factory, databases, 10_000));
+      }
+    });
     report.print();
   }
 

@@ -134,18 +134,17 @@ final class PekkoSide implements EntitySide {
 
   /** Forwards events like ShardingDirectReplication, without the sharding. */
   private Behavior<PublishedEvent> forwarder() {
-    return Behaviors.receiveMessage(
-        event -> {
-          ReplicationId from = ReplicationId.fromString(event.persistenceId().id());
-          for (ReplicaId replica : PekkoTicks.REPLICAS) {
-            ActorRef<PekkoTicks.Command> to =
-                entities.get(from.withReplica(replica).persistenceId().id());
-            if (to != null && !replica.equals(from.replicaId())) {
-              to.<PublishedEvent>unsafeUpcast().tell(event);
-            }
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(event -> {
+      ReplicationId from = ReplicationId.fromString(event.persistenceId().id());
+      for (ReplicaId replica : PekkoTicks.REPLICAS) {
+        ActorRef<PekkoTicks.Command> to =
+            entities.get(from.withReplica(replica).persistenceId().id());
+        if (to != null && !replica.equals(from.replicaId())) {
+          to.<PublishedEvent>unsafeUpcast().tell(event);
+        }
+      }
+      return Behaviors.same();
+    });
   }
 
   private ActorRef<PekkoTicks.Command> entity(int replica, String id) {

@@ -79,10 +79,9 @@ final class PekkoTicks
   public EventHandler<Ticks.Count, Ticks.Tick> eventHandler() {
     return newEventHandlerBuilder()
         .forAnyState()
-        .onAnyEvent(
-            (state, tick) -> {
-              arrivals.at(replica, tick.number());
-              return state.with(tick);
-            });
+        .onAnyEvent((state, tick) -> {
+          arrivals.at(replica, tick.number());
+          return state.with(tick);
+        });
   }
 }

@@ -85,14 +85,13 @@ final class SideBySide<F> {
     List<String> names = new ArrayList<>(sides.keySet());
     System.out.println("| | " + String.join(" | ", names) + " |");
     System.out.println("| --- |" + " --- |".repeat(names.size()));
-    table.forEach(
-        (row, figures) ->
-            System.out.println(
-                "| "
-                    + row
-                    + " | "
-                    + String.join(
-                        " | ", names.stream().map(name -> figures.getOrDefault(name, "")).toList())
-                    + " |"));
+    table.forEach((row, figures) ->
+        System.out.println(
+            "| "
+                + row
+                + " | "
+                + String.join(
+                    " | ", names.stream().map(name -> figures.getOrDefault(name, "")).toList())
+                + " |"));
   }
 }

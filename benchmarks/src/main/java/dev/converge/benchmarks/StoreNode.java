@@ -2,8 +2,8 @@ package dev.converge.benchmarks;
 
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.Key;
-import dev.converge.node.store.internal.ReplicatedStore;
 import dev.converge.node.store.StoreType;
+import dev.converge.node.store.internal.ReplicatedStore;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;

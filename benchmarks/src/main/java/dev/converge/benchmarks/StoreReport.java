@@ -52,53 +52,52 @@ public final class StoreReport {
     int set = report.number("set", 100_000);
     int churn = report.number("churn", 1_000_000);
     for (String row : rows) {
-      sides.forEach(
-          (name, factory) -> {
-            switch (row) {
-              case "latency" ->
-                  report.row(
-                      "an update is seen at both others, ms p50 / p99",
-                      name,
-                      () -> StoreRows.latency(factory, report.number("latencies", 500)));
-              case "counter" ->
-                  report.row(
-                      "increments of one counter, a second",
-                      name,
-                      () -> StoreRows.throughput(factory, updates, "counter"));
-              case "few" ->
-                  report.row(
-                      "increments of 10,000 keys, a second",
-                      name,
-                      () -> StoreRows.throughput(factory, updates / 5, "few"));
-              case "keys" ->
-                  report.row(
-                      "increments of random keys, a second",
-                      name,
-                      () -> StoreRows.throughput(factory, updates / 5, "keys"));
-              case "elements" ->
-                  report.row(
-                      "additions to one set, a second",
-                      name,
-                      () -> StoreRows.throughput(factory, updates / 10, "elements"));
-              case "join" ->
-                  report.row(
-                      joinKeys + " keys reach a node that joins, s",
-                      name,
-                      () -> StoreRows.join(factory, joinKeys));
-              case "set" ->
-                  report.row(
-                      "a set of " + set + " UUIDs reaches a node that joins, s",
-                      name,
-                      () -> StoreRows.set(factory, set));
-              case "churn" ->
-                  report.row(
-                      "heap after " + churn / 10 + " / " + churn + " keys made and deleted",
-                      name,
-                      () -> StoreRows.churn(factory, churn));
-              case "heap" -> heap(name);
-              default -> throw new IllegalArgumentException("no row '" + row + "'");
-            }
-          });
+      sides.forEach((name, factory) -> {
+        switch (row) {
+          case "latency" ->
+              report.row(
+                  "an update is seen at both others, ms p50 / p99",
+                  name,
+                  () -> StoreRows.latency(factory, report.number("latencies", 500)));
+          case "counter" ->
+              report.row(
+                  "increments of one counter, a second",
+                  name,
+                  () -> StoreRows.throughput(factory, updates, "counter"));
+          case "few" ->
+              report.row(
+                  "increments of 10,000 keys, a second",
+                  name,
+                  () -> StoreRows.throughput(factory, updates / 5, "few"));
+          case "keys" ->
+              report.row(
+                  "increments of random keys, a second",
+                  name,
+                  () -> StoreRows.throughput(factory, updates / 5, "keys"));
+          case "elements" ->
+              report.row(
+                  "additions to one set, a second",
+                  name,
+                  () -> StoreRows.throughput(factory, updates / 10, "elements"));
+          case "join" ->
+              report.row(
+                  joinKeys + " keys reach a node that joins, s",
+                  name,
+                  () -> StoreRows.join(factory, joinKeys));
+          case "set" ->
+              report.row(
+                  "a set of " + set + " UUIDs reaches a node that joins, s",
+                  name,
+                  () -> StoreRows.set(factory, set));
+          case "churn" ->
+              report.row(
+                  "heap after " + churn / 10 + " / " + churn + " keys made and deleted",
+                  name,
+                  () -> StoreRows.churn(factory, churn));
+          case "heap" -> heap(name);
+          default -> throw new IllegalArgumentException("no row '" + row + "'");
+        }
+      });
     }
     report.print();
   }

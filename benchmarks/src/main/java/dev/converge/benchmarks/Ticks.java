@@ -1,6 +1,7 @@
 package dev.converge.benchmarks;
 
 import dev.converge.engine.fold.EventContext;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EventCodec;
@@ -10,7 +11,6 @@ import dev.converge.pekko.javadsl.EventHandler;
 import dev.converge.pekko.javadsl.PersistenceId;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcedBehavior;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
-import dev.converge.entity.internal.types.WireException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -106,23 +106,21 @@ final class Ticks {
     protected CommandHandler<Ask, Tick, Count> commandHandler() {
       return newCommandHandlerBuilder()
           .forAnyState()
-          .onAnyCommand(
-              ask ->
-                  ask.tick()
-                      .map(Effect()::persist)
-                      .orElseGet(Effect()::none)
-                      .thenRun(after -> ask.done().complete(after.events())));
+          .onAnyCommand(ask ->
+              ask.tick()
+                  .map(Effect()::persist)
+                  .orElseGet(Effect()::none)
+                  .thenRun(after -> ask.done().complete(after.events())));
     }
 
     @Override
     protected EventHandler<Count, Tick> eventHandler() {
       return newEventHandlerBuilder()
           .forAnyState()
-          .onAnyEvent(
-              (state, tick) -> {
-                arrivals.at(replica, tick.number());
-                return state.with(tick);
-              });
+          .onAnyEvent((state, tick) -> {
+            arrivals.at(replica, tick.number());
+            return state.with(tick);
+          });
     }
   }
 

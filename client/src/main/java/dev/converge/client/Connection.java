@@ -64,16 +64,15 @@ final class Connection implements Flow.Subscriber<String> {
                 });
     exchange = sent;
     listen();
-    sent.whenComplete(
-        (response, error) -> {
-          if (error != null) {
-            broke(error);
-          } else if (response.statusCode() == 200) {
-            broke(new IOException("the node closed the stream"));
-          } else {
-            refused(Transport.problem(response.statusCode(), response.body()));
-          }
-        });
+    sent.whenComplete((response, error) -> {
+      if (error != null) {
+        broke(error);
+      } else if (response.statusCode() == 200) {
+        broke(new IOException("the node closed the stream"));
+      } else {
+        refused(Transport.problem(response.statusCode(), response.body()));
+      }
+    });
   }
 
   /** Looks, when it can be so, whether nothing has come for too long. */
@@ -104,22 +103,20 @@ final class Connection implements Flow.Subscriber<String> {
   }
 
   private void broke(Throwable why) {
-    over(
-        () -> {
-          transport.nodes().failed(node, System.nanoTime());
-          reader.broke(why);
-        });
+    over(() -> {
+      transport.nodes().failed(node, System.nanoTime());
+      reader.broke(why);
+    });
   }
 
   /**
    * Reconnects elsewhere without a pause: a stopping node already staggers its requests to leave.
    */
   private void moves() {
-    over(
-        () -> {
-          transport.nodes().unable(node, System.nanoTime());
-          reader.connect();
-        });
+    over(() -> {
+      transport.nodes().unable(node, System.nanoTime());
+      reader.connect();
+    });
   }
 
   private void refused(ProblemException problem) {

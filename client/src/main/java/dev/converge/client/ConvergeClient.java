@@ -461,14 +461,13 @@ public final class ConvergeClient implements AutoCloseable {
         return new Exchanges(http);
       }
       SSLContext tls = trusted;
-      return new Exchanges(
-          () -> {
-            HttpClient.Builder own =
-                HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(Duration.ofSeconds(2));
-            return tls == null ? own : own.sslContext(tls);
-          });
+      return new Exchanges(() -> {
+        HttpClient.Builder own =
+            HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(Duration.ofSeconds(2));
+        return tls == null ? own : own.sslContext(tls);
+      });
     }
   }
 }

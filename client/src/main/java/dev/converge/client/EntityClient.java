@@ -203,14 +203,13 @@ public final class EntityClient {
         .body(Json.MAPPER.createObjectNode().put("reason", reason))
         .repeatable()
         .send()
-        .thenCompose(
-            answer -> {
-              JsonNode report = answer.body().path("descendants");
-              long erased = before + report.path("erased").asLong();
-              return report.path("more").asBoolean()
-                  ? eraseWithDescendants(id, reason, erased)
-                  : CompletableFuture.completedFuture(erased);
-            });
+        .thenCompose(answer -> {
+          JsonNode report = answer.body().path("descendants");
+          long erased = before + report.path("erased").asLong();
+          return report.path("more").asBoolean()
+              ? eraseWithDescendants(id, reason, erased)
+              : CompletableFuture.completedFuture(erased);
+        });
   }
 
   /**

@@ -105,21 +105,19 @@ final class Exchanges {
     // Only one side ends the exchange, so that no function of the caller is interrupted.
     AtomicBoolean hasEnded = new AtomicBoolean();
     FutureTask<Boolean> exchange =
-        new FutureTask<>(
-            () -> {
-              try {
-                HttpResponse<T> response = http.send(request, handler);
-                return !hasEnded.getAndSet(true) && result.complete(response);
-              } catch (Throwable e) {
-                return !hasEnded.getAndSet(true) && result.completeExceptionally(original(e));
-              }
-            });
-    result.whenComplete(
-        (_, _) -> {
-          if (!hasEnded.getAndSet(true)) {
-            exchange.cancel(true);
+        new FutureTask<>(() -> {
+          try {
+            HttpResponse<T> response = http.send(request, handler);
+            return !hasEnded.getAndSet(true) && result.complete(response);
+          } catch (Throwable e) {
+            return !hasEnded.getAndSet(true) && result.completeExceptionally(original(e));
           }
         });
+    result.whenComplete((_, _) -> {
+      if (!hasEnded.getAndSet(true)) {
+        exchange.cancel(true);
+      }
+    });
     threads.execute(exchange);
     return result;
   }

@@ -85,14 +85,13 @@ final class HostSearch {
     CompletableFuture.completedFuture(node.url())
         .thenApply(url -> HttpRequest.newBuilder(Transport.at(url, "/health/live")).timeout(limit))
         .thenCompose(request -> exchanges.text(request.build()))
-        .whenComplete(
-            (response, error) -> {
-              if (error == null) {
-                learn(node, response.headers());
-              } else {
-                LOG.debug("Not sending requests directly to {}: {}", node, error.toString());
-                hosts.lost(node);
-              }
-            });
+        .whenComplete((response, error) -> {
+          if (error == null) {
+            learn(node, response.headers());
+          } else {
+            LOG.debug("Not sending requests directly to {}: {}", node, error.toString());
+            hosts.lost(node);
+          }
+        });
   }
 }

@@ -33,12 +33,11 @@ final class Later {
   static <T, U> CompletionStage<U> map(CompletionStage<T> first, Function<T, U> then) {
     CompletableFuture<T> from = first.toCompletableFuture();
     CompletableFuture<U> result = from.thenApply(then);
-    result.whenComplete(
-        (_, _) -> {
-          if (!from.isDone()) {
-            from.cancel(true);
-          }
-        });
+    result.whenComplete((_, _) -> {
+      if (!from.isDone()) {
+        from.cancel(true);
+      }
+    });
     return result;
   }
 

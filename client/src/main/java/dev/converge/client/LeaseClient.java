@@ -62,21 +62,20 @@ public final class LeaseClient {
     CompletableFuture<Long> granted = token(acquisition).toCompletableFuture();
     granted
         .thenCompose(token -> hold(token, acquisition.sentAt(), onLoss))
-        .whenComplete(
-            (lease, error) -> {
-              if (error == null) {
-                if (!result.complete(Optional.of(lease))) {
-                  lease.release(); // the caller has stopped waiting
-                }
-              } else if (isRefusal(error, "held") || isRefusal(error, "lost")) {
-                result.complete(Optional.empty());
-              } else {
-                if (earlier != null || !granted.isCompletedExceptionally() || mayHaveRun(error)) {
-                  undecided.add(acquisition);
-                }
-                result.completeExceptionally(Request.cause(error));
-              }
-            });
+        .whenComplete((lease, error) -> {
+          if (error == null) {
+            if (!result.complete(Optional.of(lease))) {
+              lease.release(); // the caller has stopped waiting
+            }
+          } else if (isRefusal(error, "held") || isRefusal(error, "lost")) {
+            result.complete(Optional.empty());
+          } else {
+            if (earlier != null || !granted.isCompletedExceptionally() || mayHaveRun(error)) {
+              undecided.add(acquisition);
+            }
+            result.completeExceptionally(Request.cause(error));
+          }
+        });
     return result;
   }
 
@@ -160,11 +159,10 @@ public final class LeaseClient {
   /** Takes the refusal with this code for a success. */
   private static CompletionStage<Void> unless(String code, CompletionStage<?> call) {
     return call.<Void>thenApply(_ -> null)
-        .exceptionallyCompose(
-            error ->
-                isRefusal(error, code)
-                    ? CompletableFuture.completedFuture(null)
-                    : CompletableFuture.failedFuture(error));
+        .exceptionallyCompose(error ->
+            isRefusal(error, code)
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(error));
   }
 
   static boolean isRefusal(Throwable error, String code) {

@@ -52,11 +52,10 @@ final class RawRequest<T> {
 
   CompletionStage<HttpResponse<T>> send() {
     Runnable closing = () -> fail(new IOException("the client is closed"));
-    result.whenComplete(
-        (_, _) -> {
-          transport.underWay().ended(closing);
-          abortIfFailed();
-        });
+    result.whenComplete((_, _) -> {
+      transport.underWay().ended(closing);
+      abortIfFailed();
+    });
     transport.underWay().began(closing);
     attempt();
     return result;
@@ -77,18 +76,17 @@ final class RawRequest<T> {
     CompletableFuture<HttpResponse<T>> exchange = transport.exchanges().send(request, this::reader);
     inFlight = exchange;
     abortIfFailed();
-    exchange.whenComplete(
-        (response, error) -> {
-          if (error != null) {
-            failed(Request.cause(error));
-          } else if (pause.isZero()) {
-            transport.nodes().answered(node, System.nanoTime());
-            result.complete(response);
-          } else {
-            mayHaveArrived = false;
-            Later.run(pause, this::attempt);
-          }
-        });
+    exchange.whenComplete((response, error) -> {
+      if (error != null) {
+        failed(Request.cause(error));
+      } else if (pause.isZero()) {
+        transport.nodes().answered(node, System.nanoTime());
+        result.complete(response);
+      } else {
+        mayHaveArrived = false;
+        Later.run(pause, this::attempt);
+      }
+    });
   }
 
   private HttpRequest httpRequest() {

@@ -209,25 +209,23 @@ final class Request {
 
   CompletionStage<Answer> send() {
     transport.underWay().began(closing);
-    answer.whenComplete(
-        (_, _) -> {
-          transport.underWay().ended(closing);
-          stop();
-        });
+    answer.whenComplete((_, _) -> {
+      transport.underWay().ended(closing);
+      stop();
+    });
     Session seen = session;
     if (seen == null || !isAfterSession || seen.isSaidAtOnce()) {
       attempt();
     } else {
       transport
           .merged(seen)
-          .whenComplete(
-              (_, error) -> {
-                if (error == null) {
-                  attempt();
-                } else {
-                  answer.completeExceptionally(cause(error));
-                }
-              });
+          .whenComplete((_, error) -> {
+            if (error == null) {
+              attempt();
+            } else {
+              answer.completeExceptionally(cause(error));
+            }
+          });
     }
     return answer;
   }
@@ -314,19 +312,18 @@ final class Request {
     }
     // The limit of the JDK's client is one for the headers alone.
     CompletableFuture<?> alarm = Later.run(limit.multipliedBy(2), () -> exchange.cancel(true));
-    exchange.whenComplete(
-        (response, error) -> {
-          alarm.cancel(false);
-          try {
-            if (error != null) {
-              onFailure.accept(cause(error));
-            } else {
-              onResponse.accept(response);
-            }
-          } catch (RuntimeException e) {
-            fail(e);
-          }
-        });
+    exchange.whenComplete((response, error) -> {
+      alarm.cancel(false);
+      try {
+        if (error != null) {
+          onFailure.accept(cause(error));
+        } else {
+          onResponse.accept(response);
+        }
+      } catch (RuntimeException e) {
+        fail(e);
+      }
+    });
   }
 
   private Nodes.Node choose(long now) {
@@ -375,9 +372,7 @@ final class Request {
         mayWait
             ? joined(
                 query,
-                "timeout="
-                    + Math.clamp(limit.toMillis() * 2 / 3, 1, MAX_TIMEOUT_MILLIS)
-                    + "ms")
+                "timeout=" + Math.clamp(limit.toMillis() * 2 / 3, 1, MAX_TIMEOUT_MILLIS) + "ms")
             : query;
     return all.isEmpty() ? "" : "?" + all;
   }
@@ -428,9 +423,8 @@ final class Request {
         .headers()
         .firstValue("Retry-After")
         .filter(seconds -> seconds.matches("\\d{1,4}"))
-        .ifPresent(
-            seconds ->
-                transport.nodes().busy(at, now, Duration.ofSeconds(Long.parseLong(seconds))));
+        .ifPresent(seconds ->
+            transport.nodes().busy(at, now, Duration.ofSeconds(Long.parseLong(seconds))));
     if (session != null && problem.type().equals("/problems/gone")) {
       session.forget(tokens); // otherwise no later request of this session could succeed
     }
@@ -514,12 +508,11 @@ final class Request {
               }
             });
     underWay = pausing;
-    pausing.whenComplete(
-        (_, stopped) -> {
-          if (stopped != null) {
-            over(why);
-          }
-        });
+    pausing.whenComplete((_, stopped) -> {
+      if (stopped != null) {
+        over(why);
+      }
+    });
     if (isStopped()) {
       stop();
     }

@@ -252,9 +252,8 @@ final class Transport {
                 .after(session)
                 .orMissing()
                 .send()
-                .handle(
-                    (answer, error) ->
-                        error == null ? answer.by() : nodes.choose(System.nanoTime()));
+                .handle((answer, error) ->
+                    error == null ? answer.by() : nodes.choose(System.nanoTime()));
   }
 
   /** Lets nodes merge what a session has seen, until one request can say all of it. */

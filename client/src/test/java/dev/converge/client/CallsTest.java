@@ -349,12 +349,12 @@ class CallsTest {
       delimiter = '|',
       textBlock =
           """
-      503 | {"status":503,"type":"/problems/no-answer","writeOutcome":"unknown"}
-      503 | {"status":503,"type":"/problems/unavailable"}
-      500 | {"status":500,"type":"/problems/internal"}
-      500 | <html>a proxy's page</html>
-      200 | {"state":
-      """)
+          503 | {"status":503,"type":"/problems/no-answer","writeOutcome":"unknown"}
+          503 | {"status":503,"type":"/problems/unavailable"}
+          500 | {"status":500,"type":"/problems/internal"}
+          500 | <html>a proxy's page</html>
+          200 | {"state":
+          """)
   void aResponseThatProvesNothingLeavesTheOutcomeUnknownWhateverFollows(int status, String body) {
     List<String> keys = new CopyOnWriteArrayList<>();
     first.script =

@@ -44,13 +44,12 @@ class HostsTest {
     List<String> lines = Files.readAllLines(Path.of("src/test/resources/partition-vectors.txt"));
     assertThat(lines.stream().filter(line -> !line.startsWith("#")))
         .isNotEmpty()
-        .allSatisfy(
-            line -> {
-              String[] it = line.split(" ");
-              var layout = new Placement("eu", Integer.parseInt(it[0]), Integer.parseInt(it[1]), 0);
-              assertThat(layout.ofEntity(it[2])).isEqualTo(Integer.parseInt(it[3]));
-              assertThat(layout.ofStoreKey(it[2])).isEqualTo(Integer.parseInt(it[4]));
-            });
+        .allSatisfy(line -> {
+          String[] it = line.split(" ");
+          var layout = new Placement("eu", Integer.parseInt(it[0]), Integer.parseInt(it[1]), 0);
+          assertThat(layout.ofEntity(it[2])).isEqualTo(Integer.parseInt(it[3]));
+          assertThat(layout.ofStoreKey(it[2])).isEqualTo(Integer.parseInt(it[4]));
+        });
   }
 
   @Test

@@ -113,23 +113,21 @@ class RoutingTest {
     Set<String> seen = ConcurrentHashMap.newKeySet();
     AtomicInteger lists = new AtomicInteger();
     try (FakeNode stranger =
-            new FakeNode(
-                (node, exchange) -> {
-                  String token = exchange.getRequestHeaders().getFirst("Authorization");
-                  seen.add(exchange.getRequestURI() + " " + token);
-                  FakeNode.shows(3).answer(node, exchange);
-                });
+            new FakeNode((node, exchange) -> {
+              String token = exchange.getRequestHeaders().getFirst("Authorization");
+              seen.add(exchange.getRequestURI() + " " + token);
+              FakeNode.shows(3).answer(node, exchange);
+            });
         ConvergeClient listing =
             ConvergeClient.builder()
                 .nodes(List.of(first.url()))
                 .token("secret")
-                .workers(
-                    () -> {
-                      if (lists.incrementAndGet() == 1) {
-                        throw new IOException("the first lookup fails");
-                      }
-                      return List.of(URI.create("no-url"), stranger.url(), second.url());
-                    })
+                .workers(() -> {
+                  if (lists.incrementAndGet() == 1) {
+                    throw new IOException("the first lookup fails");
+                  }
+                  return List.of(URI.create("no-url"), stranger.url(), second.url());
+                })
                 .build()) {
       awaitHost(listing, 2);
       stranger.awaitAsked();

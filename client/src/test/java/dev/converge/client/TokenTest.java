@@ -36,15 +36,14 @@ class TokenTest {
   private final List<String> said = new CopyOnWriteArrayList<>();
   private final CountDownLatch subscribed = new CountDownLatch(1);
   private final FakeNode node =
-      new FakeNode(
-          (self, exchange) -> {
-            said.add(String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
-            boolean isStream = exchange.getRequestURI().getPath().equals("/v1/feed");
-            if (isStream) {
-              subscribed.countDown();
-            }
-            (isStream ? FakeNode.streams(": hello\n\n") : FakeNode.shows(1)).answer(self, exchange);
-          });
+      new FakeNode((self, exchange) -> {
+        said.add(String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
+        boolean isStream = exchange.getRequestURI().getPath().equals("/v1/feed");
+        if (isStream) {
+          subscribed.countDown();
+        }
+        (isStream ? FakeNode.streams(": hello\n\n") : FakeNode.shows(1)).answer(self, exchange);
+      });
 
   TokenTest() throws IOException {}
 

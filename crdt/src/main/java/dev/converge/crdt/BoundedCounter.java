@@ -106,16 +106,14 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
   /** Returns each replica's balance: rights received, less transfers to others and decrements. */
   private Map<ReplicaId, BigInteger> balances() {
     Map<ReplicaId, BigInteger> balances = new HashMap<>();
-    given.forEach(
-        (giver, row) ->
-            row.counts()
-                .forEach(
-                    (receiver, amount) -> {
-                      balances.merge(receiver, amount, BigInteger::add);
-                      if (!receiver.equals(giver)) {
-                        balances.merge(giver, amount.negate(), BigInteger::add);
-                      }
-                    }));
+    given.forEach((giver, row) ->
+        row.counts()
+            .forEach((receiver, amount) -> {
+              balances.merge(receiver, amount, BigInteger::add);
+              if (!receiver.equals(giver)) {
+                balances.merge(giver, amount.negate(), BigInteger::add);
+              }
+            }));
     taken.counts().forEach((r, amount) -> balances.merge(r, amount.negate(), BigInteger::add));
     return balances;
   }
@@ -265,12 +263,11 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
     Deque<ReplicaId> open = new ArrayDeque<>(involved);
     while (!open.isEmpty()) {
       ReplicaId receiver = open.remove();
-      given.forEach(
-          (giver, row) -> {
-            if (row.count(receiver).signum() > 0 && involved.add(giver)) {
-              open.add(giver);
-            }
-          });
+      given.forEach((giver, row) -> {
+        if (row.count(receiver).signum() > 0 && involved.add(giver)) {
+          open.add(giver);
+        }
+      });
     }
     Map<ReplicaId, GCounter> rows = new HashMap<>();
     Map<ReplicaId, BigInteger> used = new HashMap<>();

@@ -21,14 +21,13 @@ public final class ChainCheck {
    * @throws IllegalStateException if it calls a mutator on the result of another
    */
   public static <T> T run(Supplier<T> function) {
-    return Deltas.recording(
-        lineage -> {
-          lineage.lastChained = null;
-          T result = function.get();
-          if (lineage.lastChained != null) {
-            throw Lineage.chained(lineage.lastChained);
-          }
-          return result;
-        });
+    return Deltas.recording(lineage -> {
+      lineage.lastChained = null;
+      T result = function.get();
+      if (lineage.lastChained != null) {
+        throw Lineage.chained(lineage.lastChained);
+      }
+      return result;
+    });
   }
 }

@@ -50,11 +50,10 @@ public final class GCounter implements Crdt<GCounter> {
    * @throws IllegalArgumentException if a count is not positive
    */
   public static GCounter of(Map<ReplicaId, BigInteger> counts) {
-    counts.forEach(
-        (replica, count) ->
-            Shapes.require(
-                count.signum() > 0,
-                () -> "a count must be positive, but was " + replica + "=" + count));
+    counts.forEach((replica, count) ->
+        Shapes.require(
+            count.signum() > 0,
+            () -> "a count must be positive, but was " + replica + "=" + count));
     return counts.isEmpty() ? EMPTY : new GCounter(PersistentMap.copyOf(counts));
   }
 

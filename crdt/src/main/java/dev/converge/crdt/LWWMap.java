@@ -143,11 +143,9 @@ public final class LWWMap<K, T> extends CausalValue<LWWMap<K, T>, DotMap<K, DotF
   /** Returns the keys with their winning values, in unspecified order. O(n) to iterate. */
   public Stream<Map.Entry<K, T>> stream() {
     return StreamSupport.stream(store().spliterator(), false)
-        .map(
-            e ->
-                Map.entry(
-                    e.getKey(),
-                    Objects.requireNonNull(Writes.last(e.getValue())).getValue().value()));
+        .map(e ->
+            Map.entry(
+                e.getKey(), Objects.requireNonNull(Writes.last(e.getValue())).getValue().value()));
   }
 
   /** Returns the keys with their winning values, in unspecified order. */

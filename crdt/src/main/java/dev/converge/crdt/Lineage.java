@@ -173,19 +173,18 @@ final class Lineage {
     }
     causal(delta)
         .store()
-        .forEachDot(
-            dot -> {
-              if (!causal(receiver).context().contains(dot)
-                  && (causal(start).context().contains(dot) || !written.add(dot))) {
-                throw new IllegalStateException(
-                    "a write to the "
-                        + start.getClass().getSimpleName()
-                        + " would be lost, because its dot "
-                        + dot
-                        + " is already used; call the first operation on the value that the"
-                        + " function receives, and each further one on the previous result");
-              }
-            });
+        .forEachDot(dot -> {
+          if (!causal(receiver).context().contains(dot)
+              && (causal(start).context().contains(dot) || !written.add(dot))) {
+            throw new IllegalStateException(
+                "a write to the "
+                    + start.getClass().getSimpleName()
+                    + " would be lost, because its dot "
+                    + dot
+                    + " is already used; call the first operation on the value that the"
+                    + " function receives, and each further one on the previous result");
+          }
+        });
   }
 
   private static Causal<?> causal(Object value) {

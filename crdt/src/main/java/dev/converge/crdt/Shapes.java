@@ -12,25 +12,23 @@ final class Shapes {
   private Shapes() {}
 
   static void checkDotSets(DotMap<?, ? extends DotStore> store) {
-    store.forEach(
-        (key, dots) -> {
-          // No message is made for what is right: there may be a million of them.
-          if (!(dots instanceof DotSet)) {
-            throw new IllegalArgumentException("the store of element " + key + " is not a DotSet");
-          }
-        });
+    store.forEach((key, dots) -> {
+      // No message is made for what is right: there may be a million of them.
+      if (!(dots instanceof DotSet)) {
+        throw new IllegalArgumentException("the store of element " + key + " is not a DotSet");
+      }
+    });
   }
 
   static void checkDotFuns(
       DotMap<?, ? extends DotStore> store, Consumer<? super DotFun<?>> checkWrites) {
-    store.forEach(
-        (key, stored) -> {
-          // Before the cast that a typed view of the store would make.
-          if (!(stored instanceof DotFun<?> writes)) {
-            throw new IllegalArgumentException("the store under key " + key + " is not a DotFun");
-          }
-          checkWrites.accept(writes);
-        });
+    store.forEach((key, stored) -> {
+      // Before the cast that a typed view of the store would make.
+      if (!(stored instanceof DotFun<?> writes)) {
+        throw new IllegalArgumentException("the store under key " + key + " is not a DotFun");
+      }
+      checkWrites.accept(writes);
+    });
   }
 
   /**

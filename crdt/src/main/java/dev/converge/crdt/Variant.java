@@ -148,12 +148,11 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
     List<Dot> dots = new ArrayList<>();
     whole
         .marks()
-        .forEach(
-            (dot, name) -> {
-              if (name.equals(type.name())) {
-                dots.add(dot);
-              }
-            });
+        .forEach((dot, name) -> {
+          if (name.equals(type.name())) {
+            dots.add(dot);
+          }
+        });
     DotStore value = whole.store().get(type.name());
     if (value != null) {
       value.forEachDot(dots::add);

@@ -113,12 +113,11 @@ class BrokenTypesTest {
     assertThatThrownBy(() -> Laws.hold(subject))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("breaks a law");
-    assertThatThrownBy(
-            () ->
-                Oracle.agrees(
-                    subject,
-                    s -> s.counts().values().stream().reduce(BigInteger.ZERO, BigInteger::add),
-                    Specifications::sum))
+    assertThatThrownBy(() ->
+            Oracle.agrees(
+                subject,
+                s -> s.counts().values().stream().reduce(BigInteger.ZERO, BigInteger::add),
+                Specifications::sum))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("SummingCounter");
   }
@@ -179,18 +178,16 @@ class BrokenTypesTest {
     @Override
     public PruningRegister merge(PruningRegister other) {
       Map<Dot, Timestamped<String>> alive = new HashMap<>();
-      writes.forEach(
-          (dot, write) -> {
-            if (other.writes.containsKey(dot) || !other.seen.contains(dot)) {
-              alive.put(dot, write);
-            }
-          });
-      other.writes.forEach(
-          (dot, write) -> {
-            if (!seen.contains(dot)) {
-              alive.put(dot, write);
-            }
-          });
+      writes.forEach((dot, write) -> {
+        if (other.writes.containsKey(dot) || !other.seen.contains(dot)) {
+          alive.put(dot, write);
+        }
+      });
+      other.writes.forEach((dot, write) -> {
+        if (!seen.contains(dot)) {
+          alive.put(dot, write);
+        }
+      });
       Optional<Map.Entry<Dot, Timestamped<String>>> last =
           alive.entrySet().stream()
               .max(

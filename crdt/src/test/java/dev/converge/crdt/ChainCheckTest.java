@@ -44,11 +44,9 @@ class ChainCheckTest {
     assertThat(ChainCheck.run(() -> SET.merge(SET.remove("n")).addAll(A, List.of("e", "w"))))
         .containsExactlyInAnyOrder("e", "w");
     assertThat(
-            ChainCheck.run(
-                    () ->
-                        MAP.update(
-                            "k",
-                            it -> it.update(A, CausalPNCounter.type(), c -> c.increment(A, 1))))
+            ChainCheck.run(() ->
+                    MAP.update(
+                        "k", it -> it.update(A, CausalPNCounter.type(), c -> c.increment(A, 1))))
                 .size())
         .isOne();
   }

@@ -170,25 +170,23 @@ class ForgettingTest {
   @Test
   @Tag("integration")
   void forgettingWhateverIsSeenHereIsReported() {
-    assertThatThrownBy(
-            () ->
-                Property.check(
-                    "RWSet forgetting too early",
-                    ForgettingTest::steps,
-                    steps ->
-                        new Run<RWSet<String>>(RWSet.empty(), Subjects::changeRwSet, true)
-                            .check(steps)))
+    assertThatThrownBy(() ->
+            Property.check(
+                "RWSet forgetting too early",
+                ForgettingTest::steps,
+                steps ->
+                    new Run<RWSet<String>>(RWSet.empty(), Subjects::changeRwSet, true)
+                        .check(steps)))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("made smaller");
-    assertThatThrownBy(
-            () ->
-                Property.check(
-                    "LWWElementSet forgetting too early",
-                    ForgettingTest::steps,
-                    steps ->
-                        new Run<LWWElementSet<String>>(
-                                LWWElementSet.empty(), Subjects::changeLwwElementSet, true)
-                            .check(steps)))
+    assertThatThrownBy(() ->
+            Property.check(
+                "LWWElementSet forgetting too early",
+                ForgettingTest::steps,
+                steps ->
+                    new Run<LWWElementSet<String>>(
+                            LWWElementSet.empty(), Subjects::changeLwwElementSet, true)
+                        .check(steps)))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("made smaller");
   }

@@ -63,12 +63,10 @@ final class Specifications {
   /** Returns the elements with an add that no removal has seen: add wins. */
   static Set<String> added(View<Op> view, Predicate<Op> scope, Predicate<Op> removesAll) {
     return view.events(scope.and(is(Kind.ADD)))
-        .filter(
-            add -> {
-              Predicate<Op> removesThis =
-                  scope.and(is(Kind.REMOVE)).and(of(add.operation().element()));
-              return !view.isFollowedBy(add, removesThis.or(removesAll));
-            })
+        .filter(add -> {
+          Predicate<Op> removesThis = scope.and(is(Kind.REMOVE)).and(of(add.operation().element()));
+          return !view.isFollowedBy(add, removesThis.or(removesAll));
+        })
         .map(add -> add.operation().element())
         .collect(Collectors.toSet());
   }
@@ -239,16 +237,15 @@ final class Specifications {
   private static boolean isMarked(View<Op> view, Predicate<Op> updates, Predicate<Op> removes) {
     List<Event<Op>> marks = new ArrayList<>();
     view.events(updates)
-        .forEach(
-            update -> {
-              View<Op> past = view.seenBy(update);
-              boolean marked =
-                  marks.stream()
-                      .anyMatch(m -> view.before(m, update) && !past.isFollowedBy(m, removes));
-              if (!marked) {
-                marks.add(update);
-              }
-            });
+        .forEach(update -> {
+          View<Op> past = view.seenBy(update);
+          boolean marked =
+              marks.stream()
+                  .anyMatch(m -> view.before(m, update) && !past.isFollowedBy(m, removes));
+          if (!marked) {
+            marks.add(update);
+          }
+        });
     return marks.stream().anyMatch(mark -> !view.isFollowedBy(mark, removes));
   }
 }

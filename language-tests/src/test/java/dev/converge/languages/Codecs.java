@@ -2,13 +2,13 @@ package dev.converge.languages;
 
 import static org.assertj.core.api.Assertions.fail;
 
+import dev.converge.entity.internal.KitChecks;
+import dev.converge.entity.internal.SnapshotStates;
+import dev.converge.entity.internal.StoredStates;
 import dev.converge.node.entity.ClaimType;
 import dev.converge.node.entity.ReadyMadeTypes;
 import dev.converge.pekko.EntityType;
-import dev.converge.entity.internal.KitChecks;
-import dev.converge.entity.internal.SnapshotStates;
 import dev.converge.pekko.StateCodec;
-import dev.converge.entity.internal.StoredStates;
 import dev.converge.telemetry.TelemetryType;
 import java.util.ArrayList;
 import java.util.Arrays;

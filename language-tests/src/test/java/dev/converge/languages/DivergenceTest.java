@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.Module;
+import dev.converge.entity.internal.StoredStates;
 import dev.converge.languages.JavaSamples.Amount;
 import dev.converge.languages.scala.Plain;
 import dev.converge.languages.scala.WithLazy;
@@ -12,7 +13,6 @@ import dev.converge.languages.scala.WithMap;
 import dev.converge.node.testkit.ClusterTestKit;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.StateCodec;
-import dev.converge.entity.internal.StoredStates;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -80,11 +80,10 @@ class DivergenceTest {
       first.forEach(it -> entities.get(it, "a").run(List.of(5)).toCompletableFuture().join());
       await()
           .atMost(Duration.ofMinutes(1))
-          .untilAsserted(
-              () -> {
-                entities.compareNext().toCompletableFuture().join();
-                assertThat(entities.status().differing()).hasSize(2);
-              });
+          .untilAsserted(() -> {
+            entities.compareNext().toCompletableFuture().join();
+            assertThat(entities.status().differing()).hasSize(2);
+          });
       assertThatThrownBy(() -> cluster.awaitConverged(Duration.ofSeconds(1)))
           .hasMessageContainingAll("Amount.cents", "Plain.total");
     }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.google.common.collect.ImmutableList;
+import dev.converge.entity.internal.StorableTypes;
 import dev.converge.languages.JavaSamples.GuavaList;
 import dev.converge.languages.JavaSamples.Line;
 import dev.converge.languages.JavaSamples.VavrList;
@@ -14,7 +15,6 @@ import dev.converge.node.entity.HostedType;
 import dev.converge.node.testkit.ClusterTestKit;
 import dev.converge.pekko.EntityTestKit;
 import dev.converge.pekko.EntityType;
-import dev.converge.entity.internal.StorableTypes;
 import org.junit.jupiter.api.Test;
 
 class RefusalsTest {

@@ -52,16 +52,14 @@ class ReleasedCodecsTest {
         (Map<String, Map<String, Function<Object, Object>>>) released.getMethod("all").invoke(null);
     List<DynamicTest> tests = new ArrayList<>();
     Codecs.all()
-        .forEach(
-            (name, now) -> {
-              var then = old.get(name);
-              for (String kind : List.of("event", "state")) {
-                if (IntStream.range(0, 6).allMatch(n -> isRight(then, kind, n))) {
-                  tests.add(
-                      DynamicTest.dynamicTest(name + " " + kind, () -> compare(then, now, kind)));
-                }
-              }
-            });
+        .forEach((name, now) -> {
+          var then = old.get(name);
+          for (String kind : List.of("event", "state")) {
+            if (IntStream.range(0, 6).allMatch(n -> isRight(then, kind, n))) {
+              tests.add(DynamicTest.dynamicTest(name + " " + kind, () -> compare(then, now, kind)));
+            }
+          }
+        });
     assertThat(tests.stream().map(DynamicTest::getDisplayName))
         .contains(
             "scala.Plain event",

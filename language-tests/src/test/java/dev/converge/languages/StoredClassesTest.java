@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.Module;
+import dev.converge.entity.internal.StorableTypes;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.testkit.ClusterTestKit;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.FinalFeed;
-import dev.converge.entity.internal.StorableTypes;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedGoneException;
 import java.time.Duration;
@@ -180,11 +180,8 @@ class StoredClassesTest {
         ClusterTestKit.builder(2)
             .settings("converge.entities { retention = 1h, offline-horizon = 1h }")
             .configure(node -> node.clock(() -> System.currentTimeMillis() + skipped.get()))
-            .configure(
-                node ->
-                    runs.stream()
-                        .filter(it -> it.refusal == null)
-                        .forEach(it -> node.host(it.type)))
+            .configure(node ->
+                runs.stream().filter(it -> it.refusal == null).forEach(it -> node.host(it.type)))
             .start()) {
       each(it -> it.refusal = catchThrowable(() -> join(it.at(cluster.node(1)).run(next(12)))));
       written.addAll(next(12));
@@ -200,12 +197,11 @@ class StoredClassesTest {
       cluster.restart(1);
       compare(cluster, "after a compaction");
       writeLateEvents(cluster, "after a late event on a snapshot");
-      each(
-          it ->
-              assertThat(join(cluster.node(1).entities().stateHash(it.type, ID)))
-                  .as("the hash of a snapshot's successor")
-                  .isPresent()
-                  .isEqualTo(join(cluster.node(2).entities().stateHash(it.type, ID))));
+      each(it ->
+          assertThat(join(cluster.node(1).entities().stateHash(it.type, ID)))
+              .as("the hash of a snapshot's successor")
+              .isPresent()
+              .isEqualTo(join(cluster.node(2).entities().stateHash(it.type, ID))));
       assertThat(cluster.nodes()).allMatch(it -> it.entities().status().differing().isEmpty());
     }
     runs.forEach(it -> System.out.println(it.outcome()));
@@ -263,22 +259,20 @@ class StoredClassesTest {
         .pollInterval(Duration.ofMillis(500))
         // The first compaction can overtake a reader that began before it.
         .ignoreExceptionsMatching(it -> it.getCause() instanceof FeedGoneException)
-        .untilAsserted(
-            () -> {
-              skipped.addAndGet(Duration.ofMinutes(20).toMillis());
-              List<String> warnings = node.entities().warnings();
-              Set<String> intact = typesWithTheirFirstEvent(node);
-              List<String> open = new ArrayList<>();
-              each(
-                  it -> {
-                    it.isCompacted = !intact.contains(it.type.name());
-                    it.isWarnedOf = warnings.toString().contains("'" + it.type.name() + "'");
-                    if (!it.isCompacted && !(it.isWarnedOf && SAFE_PATH.contains(it.type.name()))) {
-                      open.add(it.type.name());
-                    }
-                  });
-              assertThat(open).isEmpty();
-            });
+        .untilAsserted(() -> {
+          skipped.addAndGet(Duration.ofMinutes(20).toMillis());
+          List<String> warnings = node.entities().warnings();
+          Set<String> intact = typesWithTheirFirstEvent(node);
+          List<String> open = new ArrayList<>();
+          each(it -> {
+            it.isCompacted = !intact.contains(it.type.name());
+            it.isWarnedOf = warnings.toString().contains("'" + it.type.name() + "'");
+            if (!it.isCompacted && !(it.isWarnedOf && SAFE_PATH.contains(it.type.name()))) {
+              open.add(it.type.name());
+            }
+          });
+          assertThat(open).isEmpty();
+        });
   }
 
   /** The first command of each type precedes all others in the feed. */

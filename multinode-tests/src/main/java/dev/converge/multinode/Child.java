@@ -106,11 +106,10 @@ final class Child {
     child
         .process
         .onExit()
-        .thenAccept(
-            ended -> {
-              awaitLastWords(words);
-              child.ended(ended.exitValue(), endedByItself);
-            });
+        .thenAccept(ended -> {
+          awaitLastWords(words);
+          child.ended(ended.exitValue(), endedByItself);
+        });
     Lines.write(child.toChild, settings);
     return child;
   }

@@ -236,22 +236,19 @@ final class Crew {
   private void await(
       Map<String, ? extends CompletableFuture<?>> answers, String late, Duration limit) {
     CompletableFuture<Void> first = new CompletableFuture<>();
-    answers.forEach(
-        (name, answer) ->
-            answer.whenComplete(
-                (_, error) -> {
-                  if (error != null) {
-                    first.completeExceptionally(failure(name, error));
-                  }
-                }));
+    answers.forEach((name, answer) ->
+        answer.whenComplete((_, error) -> {
+          if (error != null) {
+            first.completeExceptionally(failure(name, error));
+          }
+        }));
     CompletableFuture<?>[] all = answers.values().toArray(CompletableFuture[]::new);
     CompletableFuture.allOf(all)
-        .whenComplete(
-            (_, error) -> {
-              if (error == null) {
-                first.complete(null);
-              }
-            });
+        .whenComplete((_, error) -> {
+          if (error == null) {
+            first.complete(null);
+          }
+        });
     try {
       // SUBTLE: in this order; a child that has ended says more than an answer that will not come.
       if (failed.isCompletedExceptionally()) {

@@ -133,20 +133,18 @@ final class Places {
 
   private LinkedHashMap<String, Ports> seenBy(String name) {
     LinkedHashMap<String, Ports> seen = new LinkedHashMap<>();
-    ports.forEach(
-        (peer, place) -> {
-          int service =
-              servicePorts.getOrDefault(peer, Map.of()).getOrDefault(name, place.service());
-          seen.put(
-              peer,
-              new Ports(
-                  place.remote(),
-                  place.bind(),
-                  service,
-                  place.link(),
-                  place.linkBind(),
-                  place.clientHost()));
-        });
+    ports.forEach((peer, place) -> {
+      int service = servicePorts.getOrDefault(peer, Map.of()).getOrDefault(name, place.service());
+      seen.put(
+          peer,
+          new Ports(
+              place.remote(),
+              place.bind(),
+              service,
+              place.link(),
+              place.linkBind(),
+              place.clientHost()));
+    });
     return seen;
   }
 

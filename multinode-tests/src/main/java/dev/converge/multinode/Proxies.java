@@ -38,11 +38,9 @@ final class Proxies implements AutoCloseable {
         started.proxies.add(LinkProxy.start(ports.link(), ports.linkBind(), byHost));
         places
             .servicePorts(to)
-            .forEach(
-                (from, port) ->
-                    started.proxies.add(
-                        LinkProxy.start(
-                            port, places.of(to).service(), _ -> started.link(from, to))));
+            .forEach((from, port) ->
+                started.proxies.add(
+                    LinkProxy.start(port, places.of(to).service(), _ -> started.link(from, to))));
       }
     }
     return started;

@@ -91,13 +91,12 @@ public final class ConvergeLease extends Lease {
 
   @Override
   public CompletionStage<Boolean> acquire(Consumer<Optional<Throwable>> leaseLostCallback) {
-    return inOrder(
-        () -> {
-          onLoss = leaseLostCallback;
-          return checkLease()
-              ? completedFuture(true)
-              : client.acquire(this::lost).thenApply(this::hold);
-        });
+    return inOrder(() -> {
+      onLoss = leaseLostCallback;
+      return checkLease()
+          ? completedFuture(true)
+          : client.acquire(this::lost).thenApply(this::hold);
+    });
   }
 
   private boolean hold(Optional<HeldLease> lease) {
@@ -112,12 +111,11 @@ public final class ConvergeLease extends Lease {
 
   @Override
   public CompletionStage<Boolean> release() {
-    return inOrder(
-        () -> {
-          HeldLease lease = held;
-          CompletionStage<Void> released = lease == null ? completedFuture(null) : lease.release();
-          return released.thenCombine(client.abandon(), (_, _) -> true);
-        });
+    return inOrder(() -> {
+      HeldLease lease = held;
+      CompletionStage<Void> released = lease == null ? completedFuture(null) : lease.release();
+      return released.thenCombine(client.abandon(), (_, _) -> true);
+    });
   }
 
   private synchronized CompletionStage<Boolean> inOrder(Supplier<CompletionStage<Boolean>> call) {

@@ -1,7 +1,5 @@
 package dev.converge.node;
 
-import dev.converge.node.wiring.NodeSetup;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -12,9 +10,10 @@ import dev.converge.node.config.internal.RegionSettings;
 import dev.converge.node.config.internal.RetirementSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.wiring.NodeSetup;
 import dev.converge.pekko.EntityType;
-import dev.converge.replica.entity.ActorLink;
 import dev.converge.replica.clock.MachineClock;
+import dev.converge.replica.entity.ActorLink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,13 @@
 package dev.converge.node;
 
-import dev.converge.node.wiring.NodeSetup;
-
 import com.typesafe.config.Config;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.RunningNode;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.store.internal.binding.EntitiesBinding;
-import dev.converge.replica.logging.Loggers;
+import dev.converge.node.wiring.NodeSetup;
 import dev.converge.replica.clock.MachineClock;
+import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.threads.Daemon;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,14 +107,13 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
   private void watch(ConvergeNode running) {
     running
         .terminated()
-        .whenComplete(
-            (_, error) -> {
-              if (error != null) {
-                terminated.completeExceptionally(error);
-              } else if (running.isLeaving()) {
-                terminated.complete(null);
-              }
-            });
+        .whenComplete((_, error) -> {
+          if (error != null) {
+            terminated.completeExceptionally(error);
+          } else if (running.isLeaving()) {
+            terminated.complete(null);
+          }
+        });
     running.over().thenAccept(_ -> inBackground(() -> restart(running)));
   }
 

@@ -1,7 +1,5 @@
 package dev.converge.node;
 
-import dev.converge.node.sync.SyncSocketClient;
-
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,15 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
 import dev.converge.node.region.TestPostgres;
+import dev.converge.node.sync.SyncSocketClient;
 import dev.converge.node.testing.Requests;
 import dev.converge.node.testing.Waits;
 import dev.converge.pekko.SessionToken;
@@ -177,9 +176,8 @@ class AgedClusterTest {
     System.out.printf(
         "first %s%nlast %s%nan event of the oldest entity: %s, then %s bytes%n",
         first, last, firstEvent, ((LogEntry.Event) lastRow().entry()).encoded().length);
-    first.forEach(
-        (what, size) ->
-            assertThat((double) last.get(what)).as(what).isLessThanOrEqualTo(growth * size));
+    first.forEach((what, size) ->
+        assertThat((double) last.get(what)).as(what).isLessThanOrEqualTo(growth * size));
 
     // A removal takes exactly the additions that its context has, listed or not.
     String lastCart = addTea((returns + rejoins - 1) % 3);
@@ -221,21 +219,17 @@ class AgedClusterTest {
       cluster.node(node).faults().cut(Set.of(cluster.name(other), cluster.name((node + 2) % 3)));
       incrementAll(node);
       await("the suspension")
-          .until(
-              () ->
-                  cluster.node(other).partitions().open().stream()
-                      .allMatch(it -> it.replicas().suspended().size() == 1));
+          .until(() ->
+              cluster.node(other).partitions().open().stream()
+                  .allMatch(it -> it.replicas().suspended().size() == 1));
       cluster.node(node).faults().heal();
     } else {
       cluster.post(node, "/v1/replicas/restore", json("{}"), "").expect(202);
     }
     await("the new incarnations")
         .ignoreExceptions()
-        .untilAsserted(
-            () ->
-                assertThat(replicasOf(node))
-                    .hasSameSizeAs(before)
-                    .doesNotContainAnyElementsOf(before));
+        .untilAsserted(() ->
+            assertThat(replicasOf(node)).hasSameSizeAs(before).doesNotContainAnyElementsOf(before));
     awaitMembers();
   }
 
@@ -243,16 +237,14 @@ class AgedClusterTest {
     for (int node : cluster.running()) {
       await(cluster.name(node) + " is active")
           .ignoreExceptions()
-          .until(
-              () ->
-                  cluster.node(node).isReady()
-                      && cluster.node(node).partitions().open().stream()
-                          .map(it -> it.replicas())
-                          .allMatch(
-                              it ->
-                                  it.refusesWrites() == null
-                                      && it.suspended().isEmpty()
-                                      && !it.hasPendingTail()));
+          .until(() ->
+              cluster.node(node).isReady()
+                  && cluster.node(node).partitions().open().stream()
+                      .map(it -> it.replicas())
+                      .allMatch(it ->
+                          it.refusesWrites() == null
+                              && it.suspended().isEmpty()
+                              && !it.hasPendingTail()));
     }
   }
 
@@ -383,11 +375,10 @@ class AgedClusterTest {
     // A node lists a retired log as such at its next tick.
     for (int node : cluster.running()) {
       await("the lineage")
-          .until(
-              () ->
-                  cluster.node(node).partitions().open().stream()
-                      .map(it -> it.database())
-                      .allMatch(it -> it.lineage().shorten(it.held()).entries().size() == 3));
+          .until(() ->
+              cluster.node(node).partitions().open().stream()
+                  .map(it -> it.database())
+                  .allMatch(it -> it.lineage().shorten(it.held()).entries().size() == 3));
     }
     use();
     ReplicaLog log = cluster.node(0).partitions().get(0).database();

@@ -1,14 +1,13 @@
 package dev.converge.node;
 
-import dev.converge.node.wiring.LocalPartitions;
-
 import static dev.converge.node.testing.Requests.HTTP;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.config.NodeConfig;
 import dev.converge.entity.internal.builtin.CounterType;
+import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.wiring.LocalPartitions;
 import dev.converge.pekko.EntityRef;
 import java.math.BigInteger;
 import java.net.URI;
@@ -52,12 +51,11 @@ public record CountingNode(NodeConfig config, ConvergeNode node) implements Auto
         .atMost(LIMIT)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(5))
-        .until(
-            () ->
-                partitions()
-                    .find(partition)
-                    .filter(open -> open.replicas().refusesWrites() == null)
-                    .isPresent());
+        .until(() ->
+            partitions()
+                .find(partition)
+                .filter(open -> open.replicas().refusesWrites() == null)
+                .isPresent());
     counter(partition).run(new CounterType.Add(BigInteger.ONE)).toCompletableFuture().join();
   }
 

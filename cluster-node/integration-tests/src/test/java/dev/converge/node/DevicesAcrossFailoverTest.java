@@ -1,10 +1,5 @@
 package dev.converge.node;
 
-import dev.converge.node.access.RuledDevice;
-import dev.converge.node.access.RuledRegion;
-import dev.converge.node.sync.TestDevice;
-import dev.converge.node.sync.TestDevices;
-
 import static dev.converge.node.sync.TestDevice.patch;
 import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -15,9 +10,13 @@ import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.Verdict.Is;
 import dev.converge.edge.protocol.internal.WriteItem;
-import dev.converge.node.sync.TestDevices.Language;
+import dev.converge.node.access.RuledDevice;
+import dev.converge.node.access.RuledRegion;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.device.ThinLink;
+import dev.converge.node.sync.TestDevice;
+import dev.converge.node.sync.TestDevices;
+import dev.converge.node.sync.TestDevices.Language;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;

@@ -1,8 +1,5 @@
 package dev.converge.node;
 
-import dev.converge.node.sync.DeviceTransfers;
-import dev.converge.node.sync.Phone;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,10 +11,10 @@ import dev.converge.edge.client.QueueStatistics;
 import dev.converge.edge.client.Written;
 import dev.converge.edge.client.telemetry.EdgeTelemetry;
 import dev.converge.edge.client.telemetry.TelemetryOptions;
-import dev.converge.edge.protocol.internal.EntityState;
-import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
@@ -28,6 +25,8 @@ import dev.converge.node.config.TelemetryConfig;
 import dev.converge.node.entity.CartType;
 import dev.converge.node.json.Json;
 import dev.converge.node.recording.LiveRecording;
+import dev.converge.node.sync.DeviceTransfers;
+import dev.converge.node.sync.Phone;
 import dev.converge.node.testing.Requests;
 import dev.converge.node.testing.Waits;
 import dev.converge.node.testkit.internal.NodeGroup;
@@ -111,12 +110,11 @@ class DevicesOverPartitionsTest {
   /** Syncs until a sync succeeds with nothing left to send. */
   private static void settle(EdgeClient device) throws Exception {
     device.resume();
-    await(
-        () -> {
-          QueueStatistics queue = device.queue().statistics();
-          boolean isSent = queue.pending() + queue.sending() == 0;
-          return device.sync().get(LIMIT.toSeconds(), TimeUnit.SECONDS).error() == null && isSent;
-        });
+    await(() -> {
+      QueueStatistics queue = device.queue().statistics();
+      boolean isSent = queue.pending() + queue.sending() == 0;
+      return device.sync().get(LIMIT.toSeconds(), TimeUnit.SECONDS).error() == null && isSent;
+    });
   }
 
   /** Adds an item to a cart from another device, once the partition takes writes. */
@@ -170,11 +168,10 @@ class DevicesOverPartitionsTest {
   void aBatchAcrossPartitionKeysIsRefusedWithTheRemedy() throws Exception {
     try (EdgeClient till = EdgeClient.open(device("spanning"))) {
       Written batch =
-          till.batch(
-              b -> {
-                b.entity("cart", "east/span").write(add("tea"));
-                b.entity("cart", "north/span").write(add("tea"));
-              });
+          till.batch(b -> {
+            b.entity("cart", "east/span").write(add("tea"));
+            b.entity("cart", "north/span").write(add("tea"));
+          });
 
       assertThat(batch.verdict().get(LIMIT.toSeconds(), TimeUnit.SECONDS).why())
           .contains("partition keys", "common prefix");
@@ -201,11 +198,10 @@ class DevicesOverPartitionsTest {
     try (EdgeClient till = EdgeClient.open(device("till"))) {
       till.want("cart", "final-");
       till.entity("cart", "final-1").write(add("tea"));
-      await(
-          () -> {
-            settle(till);
-            return till.entity("cart", "final-1").view().isFinal();
-          });
+      await(() -> {
+        settle(till);
+        return till.entity("cart", "final-1").view().isFinal();
+      });
     }
   }
 

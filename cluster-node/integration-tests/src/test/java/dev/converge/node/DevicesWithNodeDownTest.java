@@ -1,10 +1,5 @@
 package dev.converge.node;
 
-import dev.converge.node.access.RuledDevice;
-import dev.converge.node.access.RuledRegion;
-import dev.converge.node.sync.TestDevice;
-import dev.converge.node.sync.TestDevices;
-
 import static dev.converge.node.sync.TestDevice.patch;
 import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,9 +8,13 @@ import static org.awaitility.Awaitility.await;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.Verdict.Is;
 import dev.converge.edge.protocol.internal.WriteItem;
-import dev.converge.node.sync.TestDevices.Language;
+import dev.converge.node.access.RuledDevice;
+import dev.converge.node.access.RuledRegion;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.region.TestRegion;
+import dev.converge.node.sync.TestDevice;
+import dev.converge.node.sync.TestDevices;
+import dev.converge.node.sync.TestDevices.Language;
 import dev.converge.replica.Partition;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -216,16 +215,15 @@ class DevicesWithNodeDownTest {
         .atMost(RuledNode.LIMIT)
         .pollInSameThread()
         .ignoreExceptions()
-        .untilAsserted(
-            () -> {
-              assertThat(device.trySync()).contains("waiting for all other nodes");
-              unrelated.forEach(write -> assertThat(device.verdict(write)).hasToString("applied"));
-              assertThat(device.waiting())
-                  .hasSize(ORPHANS + 1)
-                  .last()
-                  .asString()
-                  .startsWith(old + ": an earlier write");
-            });
+        .untilAsserted(() -> {
+          assertThat(device.trySync()).contains("waiting for all other nodes");
+          unrelated.forEach(write -> assertThat(device.verdict(write)).hasToString("applied"));
+          assertThat(device.waiting())
+              .hasSize(ORPHANS + 1)
+              .last()
+              .asString()
+              .startsWith(old + ": an earlier write");
+        });
     assertThat(device.tryDrop(0)).contains("waiting for all other nodes");
     device.pause();
     return () -> {

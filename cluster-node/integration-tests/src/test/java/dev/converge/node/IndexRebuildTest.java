@@ -1,7 +1,5 @@
 package dev.converge.node;
 
-import dev.converge.node.wiring.LocalPartitions;
-
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,6 +16,7 @@ import dev.converge.node.index.IndexStatus;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
+import dev.converge.node.wiring.LocalPartitions;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
@@ -327,10 +326,9 @@ class IndexRebuildTest {
     start(settings);
     String query = "/v1/entities/counter?index=by-value&equal=110&prefix=old&states=true";
     await("the rebuilt index")
-        .untilAsserted(
-            () ->
-                assertThat(cluster.get(0, query).expect(200).body().at("/entities/0"))
-                    .isEqualTo(json("{'id':'old','state':{'value':110}}")));
+        .untilAsserted(() ->
+            assertThat(cluster.get(0, query).expect(200).body().at("/entities/0"))
+                .isEqualTo(json("{'id':'old','state':{'value':110}}")));
     assertThat(status().scanned()).isEqualTo(2);
   }
 }

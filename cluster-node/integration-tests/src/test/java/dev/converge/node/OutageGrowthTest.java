@@ -1,7 +1,5 @@
 package dev.converge.node;
 
-import dev.converge.node.timer.ReactingShop;
-
 import static dev.converge.node.lifecycle.ClockedCluster.Deployment.BUILT_IN;
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static dev.converge.node.testing.Waits.await;
@@ -13,6 +11,7 @@ import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.Operator;
 import dev.converge.node.lifecycle.TestClock;
+import dev.converge.node.timer.ReactingShop;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.wire.LogRow;
 import java.nio.file.Path;
@@ -130,11 +129,10 @@ class OutageGrowthTest {
       cluster.pass(Duration.ofDays(45));
       await("the compaction in period " + period)
           .pollInterval(Duration.ofMillis(100))
-          .untilAsserted(
-              () -> {
-                cluster.pass(Duration.ofMinutes(30));
-                assertThat(rows(0)).isLessThan(3 * WRITES);
-              });
+          .untilAsserted(() -> {
+            cluster.pass(Duration.ofMinutes(30));
+            assertThat(rows(0)).isLessThan(3 * WRITES);
+          });
       kept.add(rows(0));
       operator.eventually(() -> cluster.get(0, "/v1/data/" + key).expect(404));
     }
@@ -149,15 +147,14 @@ class OutageGrowthTest {
     cluster.launch(2, DEPLOYMENT);
     for (int node : List.of(0, 1, 2)) {
       operator.awaitCount(node, "c", PERIODS * WRITES + 1);
-      operator.eventually(
-          () -> {
-            assertThat(cluster.read(node, "note/n").body().at("/state/fields"))
-                .isEqualTo(json("{'n':%s}", PERIODS * WRITES - 1));
-            assertThat(cluster.read(node, "note/quiet").body().at("/state/fields"))
-                .isEqualTo(json("{'n':'newer','tail':true}"));
-            assertThat(cluster.read(node, "cart/c").body().at("/state/items/tea").asInt()).isOne();
-            cluster.get(node, "/v1/data/visits").expect(200);
-          });
+      operator.eventually(() -> {
+        assertThat(cluster.read(node, "note/n").body().at("/state/fields"))
+            .isEqualTo(json("{'n':%s}", PERIODS * WRITES - 1));
+        assertThat(cluster.read(node, "note/quiet").body().at("/state/fields"))
+            .isEqualTo(json("{'n':'newer','tail':true}"));
+        assertThat(cluster.read(node, "cart/c").body().at("/state/items/tea").asInt()).isOne();
+        cluster.get(node, "/v1/data/visits").expect(200);
+      });
       operator.awaitNoAlarm(node);
     }
   }

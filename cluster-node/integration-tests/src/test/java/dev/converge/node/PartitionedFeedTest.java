@@ -121,10 +121,9 @@ class PartitionedFeedTest {
   /** An earlier test may have restarted a partition. */
   private static void awaitWritable() {
     for (ConvergeNode node : NODES) {
-      eventually(
-          () ->
-              assertThat(node.partitions().covering(""))
-                  .allMatch(partition -> partition.replicas().refusesWrites() == null));
+      eventually(() ->
+          assertThat(node.partitions().covering(""))
+              .allMatch(partition -> partition.replicas().refusesWrites() == null));
     }
   }
 
@@ -227,13 +226,12 @@ class PartitionedFeedTest {
     await()
         .atMost(Duration.ofSeconds(30))
         .pollInterval(Duration.ofMillis(1))
-        .until(
-            () -> {
-              JsonNode page = page(1 + pages[0]++ % 2, query + cursor[0]);
-              read.addAll(lines(page));
-              cursor[0] = next(page);
-              return read.size() >= 8;
-            });
+        .until(() -> {
+          JsonNode page = page(1 + pages[0]++ % 2, query + cursor[0]);
+          read.addAll(lines(page));
+          cursor[0] = next(page);
+          return read.size() >= 8;
+        });
     assertThat(read.subList(0, 4)).isEqualTo(ids.stream().map(id -> id + " state 2").toList());
     assertThat(read.subList(4, read.size()))
         .containsExactlyInAnyOrderElementsOf(ids.stream().map(id -> id + " applied 3").toList());
@@ -250,13 +248,12 @@ class PartitionedFeedTest {
 
   private static List<String> lines(JsonNode page) {
     return events(page, "state").stream()
-        .map(
-            entry ->
-                String.join(
-                    " ",
-                    entry.path("id").asText(),
-                    entry.path("decision").asText(),
-                    entry.path("state").asText()))
+        .map(entry ->
+            String.join(
+                " ",
+                entry.path("id").asText(),
+                entry.path("decision").asText(),
+                entry.path("state").asText()))
         .toList();
   }
 
@@ -266,11 +263,10 @@ class PartitionedFeedTest {
     String own = end("partition=1&");
     tick(1, id("own", 0), 1);
     tick(2, id("own", 1), 2);
-    eventually(
-        () ->
-            assertThat(events(page(2, "partition=1&from=" + own), "own"))
-                .extracting(event -> event.path("id").asText())
-                .containsExactly(id("own", 1), id("own", 1)));
+    eventually(() ->
+        assertThat(events(page(2, "partition=1&from=" + own), "own"))
+            .extracting(event -> event.path("id").asText())
+            .containsExactly(id("own", 1), id("own", 1)));
 
     for (String query :
         List.of("from=" + own, "partition=2&from=" + own, "partition=1&from=" + merged)) {
@@ -290,13 +286,12 @@ class PartitionedFeedTest {
     tick(1, id, 150);
     eventually(() -> assertThat(events(page(1, "from=" + before), id)).hasSize(150));
     String after = next(page(1, "from=" + before));
-    eventually(
-        () -> {
-          assertThat(get(1, "entities/ticks/" + id).body()).contains("\"final\":true");
-          // The entity writes its snapshot when the partition closes.
-          NODES.get(0).partitions().restart(3).toCompletableFuture().join();
-          assertThat(compact(NODES.get(0).partitions().get(3).database())).isPositive();
-        });
+    eventually(() -> {
+      assertThat(get(1, "entities/ticks/" + id).body()).contains("\"final\":true");
+      // The entity writes its snapshot when the partition closes.
+      NODES.get(0).partitions().restart(3).toCompletableFuture().join();
+      assertThat(compact(NODES.get(0).partitions().get(3).database())).isPositive();
+    });
     awaitWritable();
     tick(2, id("later", 3), 1);
 

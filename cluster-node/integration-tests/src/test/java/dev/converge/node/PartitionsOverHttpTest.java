@@ -1,7 +1,5 @@
 package dev.converge.node;
 
-import dev.converge.node.testing.FirstStart;
-
 import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,6 +14,7 @@ import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.json.Json;
+import dev.converge.node.testing.FirstStart;
 import dev.converge.node.testing.Requests;
 import dev.converge.node.testing.Waits;
 import dev.converge.node.testkit.internal.NodeGroup;
@@ -217,10 +216,9 @@ class PartitionsOverHttpTest {
       }
     }
     first.faults().heal();
-    eventually(
-        () ->
-            assertThat(ok(send(one, "/v1/conflicts", "")).findValuesAsText("entity"))
-                .containsExactly("acme", "b", "hooli"));
+    eventually(() ->
+        assertThat(ok(send(one, "/v1/conflicts", "")).findValuesAsText("entity"))
+            .containsExactly("acme", "b", "hooli"));
 
     JsonNode page = ok(send(one, "/v1/conflicts?limit=1&after=contract/acme", ""));
     assertThat(page.path("next").asText()).isEqualTo("contract/b");

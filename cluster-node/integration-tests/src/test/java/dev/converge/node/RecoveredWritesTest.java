@@ -1,7 +1,5 @@
 package dev.converge.node;
 
-import dev.converge.node.testing.LogCapture;
-
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +11,7 @@ import dev.converge.node.entity.ClaimType;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
+import dev.converge.node.testing.LogCapture;
 import dev.converge.node.testing.Requests;
 import dev.converge.pekko.EntityType;
 import java.net.http.HttpRequest;
@@ -53,11 +52,10 @@ class RecoveredWritesTest {
   private static void retireThird(ClockedCluster cluster) {
     cluster.stop(2);
     await("the retirement")
-        .untilAsserted(
-            () ->
-                cluster
-                    .post(0, "/v1/replicas/retire", json("{'replicas':['node-3']}"), "")
-                    .expect(200));
+        .untilAsserted(() ->
+            cluster
+                .post(0, "/v1/replicas/retire", json("{'replicas':['node-3']}"), "")
+                .expect(200));
 
     cluster.forgetAcknowledgements();
   }
@@ -185,16 +183,9 @@ class RecoveredWritesTest {
       slow.remove("first");
       await("a second tail")
           .ignoreExceptions()
-          .until(
-              () ->
-                  cluster
-                          .node(2)
-                          .partitions()
-                          .get(0)
-                          .database()
-                          .persistenceIds("gated", "", 1)
-                          .size()
-                      == 1);
+          .until(() ->
+              cluster.node(2).partitions().get(0).database().persistenceIds("gated", "", 1).size()
+                  == 1);
       List.of(0, 1).forEach(node -> cluster.node(node).faults().heal());
       await("the second return")
           .until(() -> state(cluster, 0, "gated/first").path("owner").asText().equals("ada"));
@@ -300,12 +291,11 @@ class RecoveredWritesTest {
       cluster.rejoin(DEPLOYMENT, 2);
       await("the last write").untilAsserted(() -> assertFields(cluster, "note/last", "'a':4"));
       await("the outcomes")
-          .untilAsserted(
-              () -> {
-                assertFields(cluster, "offer/won", "'a':2");
-                assertFields(cluster, "offer/lost", "'a':3");
-                assertFields(cluster, "note/n", "'a':3,'b':2,'c':2");
-              });
+          .untilAsserted(() -> {
+            assertFields(cluster, "offer/won", "'a':2");
+            assertFields(cluster, "offer/lost", "'a':3");
+            assertFields(cluster, "note/n", "'a':3,'b':2,'c':2");
+          });
     }
   }
 }

@@ -1,17 +1,16 @@
 package dev.converge.node;
 
-import dev.converge.node.testing.Alarms;
-
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.node.testing.Alarms.Arm;
-import dev.converge.node.testing.Alarms.Mode;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.TestClock;
+import dev.converge.node.testing.Alarms;
+import dev.converge.node.testing.Alarms.Arm;
+import dev.converge.node.testing.Alarms.Mode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -41,10 +40,9 @@ class RecoveryAfterTimerTest {
       List.of("missed", "in-time")
           .forEach(id -> Alarms.run(cluster.node(2), id, new Arm(0, Mode.RINGS)));
       await("the suspension")
-          .until(
-              () ->
-                  cluster.node(0).partitions().open().stream()
-                      .allMatch(it -> it.replicas().suspended().size() == 1));
+          .until(() ->
+              cluster.node(0).partitions().open().stream()
+                  .allMatch(it -> it.replicas().suspended().size() == 1));
       clock.advance(HOUR);
       await("the firing").until(() -> Alarms.state(cluster.node(0), "missed").rings() == 1);
       cluster.node(2).faults().heal();
@@ -74,12 +72,11 @@ class RecoveryAfterTimerTest {
     for (int node : List.of(0, 1, 2)) {
       await(count + " conflicts and alarms at node " + node)
           .ignoreExceptions()
-          .untilAsserted(
-              () -> {
-                assertThat(conflicts(cluster, node)).hasSize(count);
-                assertThat(Alarms.raised(cluster.get(node, "/v1/status").body(), "set-aside"))
-                    .hasSize(count);
-              });
+          .untilAsserted(() -> {
+            assertThat(conflicts(cluster, node)).hasSize(count);
+            assertThat(Alarms.raised(cluster.get(node, "/v1/status").body(), "set-aside"))
+                .hasSize(count);
+          });
     }
   }
 }

@@ -1,10 +1,5 @@
 package dev.converge.node;
 
-import dev.converge.node.testing.Alarms;
-import dev.converge.node.testing.ListPages;
-
-import dev.converge.node.wiring.NodeSetup;
-
 import static dev.converge.node.RuledNode.LIMIT;
 import static dev.converge.node.RuledNode.OPERATOR;
 import static dev.converge.node.ServedRegions.ALARM;
@@ -22,21 +17,24 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.crdt.internal.Sha256;
-import dev.converge.node.backup.BackupReader;
-import dev.converge.node.config.ConfigLoader;
 import dev.converge.entity.internal.builtin.DocumentPolicy;
 import dev.converge.entity.internal.builtin.DocumentType;
+import dev.converge.entity.internal.telemetry.Segment;
+import dev.converge.node.backup.BackupReader;
+import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.files.DirectoryStore;
 import dev.converge.node.files.FileKey;
 import dev.converge.node.index.IndexQuery;
 import dev.converge.node.index.Indexes;
 import dev.converge.node.json.Json;
 import dev.converge.node.region.TestRegion;
+import dev.converge.node.testing.Alarms;
+import dev.converge.node.testing.ListPages;
+import dev.converge.node.wiring.NodeSetup;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.EntityType;
 import dev.converge.projection.query.ConvergeReadJournal;
 import dev.converge.telemetry.Reading;
-import dev.converge.entity.internal.telemetry.Segment;
 import dev.converge.telemetry.TelemetryType;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -210,13 +208,9 @@ class RegionServicesTest {
         String search = "/v1/entities/job?index=words&search=tea&prefix=add-";
         await()
             .atMost(LIMIT)
-            .untilAsserted(
-                () ->
-                    assertThat(
-                            Json.read(get(uri, token, search + "&count=true"))
-                                .path("count")
-                                .asInt())
-                        .isEqualTo(visible));
+            .untilAsserted(() ->
+                assertThat(Json.read(get(uri, token, search + "&count=true")).path("count").asInt())
+                    .isEqualTo(visible));
         assertThat(idsOfPages(worker, token, search + "&states=true"))
             .isEqualTo(ids.subList(0, visible));
         JsonNode first = Json.read(get(uri, token, search + "&limit=3"));

@@ -81,26 +81,24 @@ class RegionSuspensionTest {
   private static void awaitFinal(int value, TestRegion... regions) {
     for (TestRegion region : regions) {
       await("the final value " + value + " in " + region.name())
-          .untilAsserted(
-              () -> {
-                for (int partition = 0; partition < PARTITIONS; partition++) {
-                  JsonNode counter = counter(region, partition, "").expect(200).body();
-                  assertThat(counter.at("/state/value").asInt()).isEqualTo(value);
-                  assertThat(counter.path("final").asBoolean()).as("final: %s", counter).isTrue();
-                }
-              });
+          .untilAsserted(() -> {
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+              JsonNode counter = counter(region, partition, "").expect(200).body();
+              assertThat(counter.at("/state/value").asInt()).isEqualTo(value);
+              assertThat(counter.path("final").asBoolean()).as("final: %s", counter).isTrue();
+            }
+          });
     }
   }
 
   private static void awaitSuspended(TestRegion at, String... names) {
     await("the suspended regions")
-        .untilAsserted(
-            () ->
-                assertThat(get(at, "/v1/replicas").path("members"))
-                    .hasSize(3)
-                    .filteredOn(it -> it.path("suspended").asBoolean())
-                    .extracting(it -> it.path("replica").asText())
-                    .containsExactly(names));
+        .untilAsserted(() ->
+            assertThat(get(at, "/v1/replicas").path("members"))
+                .hasSize(3)
+                .filteredOn(it -> it.path("suspended").asBoolean())
+                .extracting(it -> it.path("replica").asText())
+                .containsExactly(names));
   }
 
   private static List<String> awaitFeed(TestRegion region, int eventsPerPartition) {

@@ -1,7 +1,5 @@
 package dev.converge.node;
 
-import dev.converge.node.http.StreamMessages;
-
 import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +10,7 @@ import com.typesafe.config.ConfigUtil;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.http.StreamMessages;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
@@ -87,12 +86,12 @@ public final class RuledNode implements AutoCloseable {
     String settings =
         Loopback.closed(self, folder.resolve("data"))
             + """
-              converge {
-                files.enabled = on
-                entities.ask-timeout = 60s
-                security { tokens-file = %s, jwt { issuer = "%s", audience = converge } }
-              }
-              """
+            converge {
+              files.enabled = on
+              entities.ask-timeout = 60s
+              security { tokens-file = %s, jwt { issuer = "%s", audience = converge } }
+            }
+            """
                 .formatted(
                     ConfigUtil.quoteString(folder.resolve("tokens").toString()), issuer.url());
     config =

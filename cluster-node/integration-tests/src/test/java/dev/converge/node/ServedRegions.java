@@ -1,7 +1,5 @@
 package dev.converge.node;
 
-import dev.converge.node.testing.Alarms;
-
 import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,6 +14,7 @@ import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
 import dev.converge.node.security.jwt.Issuer;
+import dev.converge.node.testing.Alarms;
 import dev.converge.pekko.EntityType;
 import dev.converge.projection.Change;
 import dev.converge.projection.ConvergeSource;

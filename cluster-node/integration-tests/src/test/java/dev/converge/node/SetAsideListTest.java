@@ -1,18 +1,17 @@
 package dev.converge.node;
 
-import dev.converge.node.types.Wallets;
-
-import static dev.converge.node.types.Wallets.PLAIN;
 import static dev.converge.node.testing.Waits.await;
+import static dev.converge.node.types.Wallets.PLAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.node.types.Wallets.Save;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
+import dev.converge.node.types.Wallets;
+import dev.converge.node.types.Wallets.Save;
 import dev.converge.replica.wire.CborRecords;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -18,11 +18,10 @@ class StopOrderTest {
   static final NodeFixture NODE =
       new NodeFixture()
           .settings("converge.partitions.count = 2")
-          .building(
-              node ->
-                  node.host(
-                      EntityType.of("bell", Bell::new)
-                          .timer("ring", state -> Optional.empty(), "ring")));
+          .building(node ->
+              node.host(
+                  EntityType.of("bell", Bell::new)
+                      .timer("ring", state -> Optional.empty(), "ring")));
 
   /** Static, so that it is deleted only after the node has stopped. */
   @TempDir static Path folder;

@@ -1,7 +1,5 @@
 package dev.converge.node;
 
-import dev.converge.node.timer.ReactingShop;
-
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +12,7 @@ import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
 import dev.converge.node.region.TestPostgres;
 import dev.converge.node.testing.Requests.Response;
+import dev.converge.node.timer.ReactingShop;
 import dev.converge.pekko.Effect;
 import dev.converge.replica.membership.suspension.Handover;
 import java.nio.file.Path;
@@ -67,23 +66,21 @@ class SuspendAfterTest {
     for (int node : nodes) {
       await(cluster.name(node) + " is active")
           .ignoreExceptions()
-          .untilAsserted(
-              () -> {
-                JsonNode replicas = cluster.get(node, "/v1/replicas").expect(200).body();
-                assertThat(replicas.path("phase").asText()).as("%s", replicas).isEqualTo("active");
-                assertThat(replicas.path("refusesWrites").isNull()).as("%s", replicas).isTrue();
-                assertThat(replicas.path("notes")).isEmpty();
-                assertThat(replicas.findValues("suspended")).hasSize(3 - nodes.length);
-              });
+          .untilAsserted(() -> {
+            JsonNode replicas = cluster.get(node, "/v1/replicas").expect(200).body();
+            assertThat(replicas.path("phase").asText()).as("%s", replicas).isEqualTo("active");
+            assertThat(replicas.path("refusesWrites").isNull()).as("%s", replicas).isTrue();
+            assertThat(replicas.path("notes")).isEmpty();
+            assertThat(replicas.findValues("suspended")).hasSize(3 - nodes.length);
+          });
     }
   }
 
   private void awaitSuspension() {
     await("the suspension")
-        .until(
-            () ->
-                cluster.node(0).partitions().open().stream()
-                    .allMatch(it -> it.replicas().suspended().size() == 1));
+        .until(() ->
+            cluster.node(0).partitions().open().stream()
+                .allMatch(it -> it.replicas().suspended().size() == 1));
   }
 
   private Response take(int node, String owner) {
@@ -104,11 +101,9 @@ class SuspendAfterTest {
 
   private void awaitConfirmations(int node, int count) {
     await(count + " confirmations")
-        .untilAsserted(
-            () ->
-                assertThat(
-                        cluster.get(node, "/v1/entities/order/total").body().path("state").asInt())
-                    .isEqualTo(count));
+        .untilAsserted(() ->
+            assertThat(cluster.get(node, "/v1/entities/order/total").body().path("state").asInt())
+                .isEqualTo(count));
   }
 
   @Test
@@ -154,10 +149,9 @@ class SuspendAfterTest {
       IntStream.range(0, ORDERS).forEach(i -> shop.failing.add(failing + i));
       place(node, failing);
       await("the failures")
-          .until(
-              () ->
-                  shop.calls.stream().filter(it -> it.startsWith("confirm " + failing)).count()
-                      >= ORDERS);
+          .until(() ->
+              shop.calls.stream().filter(it -> it.startsWith("confirm " + failing)).count()
+                  >= ORDERS);
       cluster.stop(node);
 
       // Well before the 15 seconds that a silent node would take.

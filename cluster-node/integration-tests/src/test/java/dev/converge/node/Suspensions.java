@@ -19,11 +19,10 @@ public final class Suspensions {
   public static void awaitConsent(ConvergeNode node) {
     Waits.await("the consent of all members")
         .ignoreExceptions()
-        .until(
-            () -> {
-              Collection<? extends Partition> open = node.partitions().open();
-              return !open.isEmpty() && open.stream().allMatch(it -> hasConsent(it.replicas()));
-            });
+        .until(() -> {
+          Collection<? extends Partition> open = node.partitions().open();
+          return !open.isEmpty() && open.stream().allMatch(it -> hasConsent(it.replicas()));
+        });
   }
 
   /** Works like {@link #awaitConsent(ConvergeNode)} for one partition. */

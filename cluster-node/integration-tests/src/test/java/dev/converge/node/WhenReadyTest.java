@@ -61,11 +61,9 @@ class WhenReadyTest {
 
   private static void awaitSuspended(ClockedCluster cluster) {
     await("the cause")
-        .untilAsserted(
-            () ->
-                assertThat(
-                        cluster.get(2, "/health/ready").expect(503).body().path("cause").asText())
-                    .isEqualTo("suspended"));
+        .untilAsserted(() ->
+            assertThat(cluster.get(2, "/health/ready").expect(503).body().path("cause").asText())
+                .isEqualTo("suspended"));
   }
 
   @Test

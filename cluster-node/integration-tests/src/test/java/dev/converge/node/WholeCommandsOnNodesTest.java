@@ -1,13 +1,11 @@
 package dev.converge.node;
 
-import dev.converge.node.console.ConsolePage;
-
+import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static dev.converge.node.testing.Waits.await;
 import static dev.converge.node.types.Wallets.ACTOR;
 import static dev.converge.node.types.Wallets.OPAQUE;
 import static dev.converge.node.types.Wallets.PLAIN;
 import static dev.converge.node.types.Wallets.save;
-import static dev.converge.node.lifecycle.ClockedCluster.json;
-import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,11 +16,9 @@ import dev.converge.edge.client.internal.view.EngineView;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.UserCodeException;
-import dev.converge.node.types.Wallets.Balances;
-import dev.converge.node.types.Wallets.Event;
-import dev.converge.node.types.Wallets.Save;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.node.console.ConsolePage;
 import dev.converge.node.entity.DerivedType;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
@@ -30,6 +26,9 @@ import dev.converge.node.lifecycle.TestClock;
 import dev.converge.node.region.TestPostgres;
 import dev.converge.node.testing.Waits;
 import dev.converge.node.testkit.ClusterTestKit;
+import dev.converge.node.types.Wallets.Balances;
+import dev.converge.node.types.Wallets.Event;
+import dev.converge.node.types.Wallets.Save;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
@@ -184,12 +183,11 @@ class WholeCommandsOnNodesTest {
   void hooksAndFinalWritesSeeAllEventsOfACommandWithOneOutcome() {
     Map<String, Boolean> hooked = new ConcurrentHashMap<>();
     var type =
-        PLAIN.withFinalHook(
-            event -> {
-              hooked.merge(
-                  event.dot().toString(), event.outcome().effect().isPresent(), (a, b) -> a || b);
-              return CompletableFuture.allOf();
-            });
+        PLAIN.withFinalHook(event -> {
+          hooked.merge(
+              event.dot().toString(), event.outcome().effect().isPresent(), (a, b) -> a || b);
+          return CompletableFuture.allOf();
+        });
     try (var cluster = ClusterTestKit.start(2, type)) {
       cluster.partition(2);
       var outcomes =
@@ -260,10 +258,9 @@ class WholeCommandsOnNodesTest {
       cluster.node(2).faults().cut(Set.of("node-1", "node-2"));
       cluster.write(2, "wallet/x", save(70, 2, 2)).expect(200);
       await("the suspension")
-          .until(
-              () ->
-                  cluster.node(0).partitions().open().stream()
-                      .allMatch(it -> it.replicas().suspended().size() == 1));
+          .until(() ->
+              cluster.node(0).partitions().open().stream()
+                  .allMatch(it -> it.replicas().suspended().size() == 1));
       cluster.write(0, "wallet/x", save(70, 1, 0)).expect(200);
       cluster.node(2).faults().heal();
       await("the recovered command").until(() -> conflicts(cluster).size() == 1);

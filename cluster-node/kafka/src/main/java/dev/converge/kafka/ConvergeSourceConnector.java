@@ -77,15 +77,14 @@ public final class ConvergeSourceConnector extends SourceConnector {
   @Override
   public boolean alterOffsets(
       Map<String, String> properties, Map<Map<String, ?>, Map<String, ?>> offsets) {
-    offsets.forEach(
-        (partition, offset) -> {
-          // A null offset is a reset, which must also remove what is malformed.
-          if (offset != null && !Offsets.isValid(partition, offset)) {
-            throw new ConnectException(
-                "cannot set the offset %s of %s; the format is %s"
-                    .formatted(offset, partition, Offsets.json("TYPE", "CURSOR")));
-          }
-        });
+    offsets.forEach((partition, offset) -> {
+      // A null offset is a reset, which must also remove what is malformed.
+      if (offset != null && !Offsets.isValid(partition, offset)) {
+        throw new ConnectException(
+            "cannot set the offset %s of %s; the format is %s"
+                .formatted(offset, partition, Offsets.json("TYPE", "CURSOR")));
+      }
+    });
     return true;
   }
 

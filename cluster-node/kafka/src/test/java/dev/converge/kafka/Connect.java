@@ -64,31 +64,30 @@ final class Connect implements AutoCloseable {
         directory.resolve("worker.properties"),
         String.join("", Manual.blocks("properties")).replace("/opt/kafka/", "")
             + """
-        bootstrap.servers=%s
-        listeners=http://127.0.0.1:%s
-        group.id=connect
-        plugin.discovery=service_load
-        key.converter=org.apache.kafka.connect.json.JsonConverter
-        value.converter=org.apache.kafka.connect.json.JsonConverter
-        config.storage.topic=connect-configs
-        config.storage.replication.factor=1
-        offset.storage.topic=connect-offsets
-        offset.storage.partitions=1
-        offset.storage.replication.factor=1
-        status.storage.topic=connect-status
-        status.storage.partitions=1
-        status.storage.replication.factor=1
-        session.timeout.ms=6000
-        heartbeat.interval.ms=1000
-        scheduled.rebalance.max.delay.ms=0
-        """
+            bootstrap.servers=%s
+            listeners=http://127.0.0.1:%s
+            group.id=connect
+            plugin.discovery=service_load
+            key.converter=org.apache.kafka.connect.json.JsonConverter
+            value.converter=org.apache.kafka.connect.json.JsonConverter
+            config.storage.topic=connect-configs
+            config.storage.replication.factor=1
+            offset.storage.topic=connect-offsets
+            offset.storage.partitions=1
+            offset.storage.replication.factor=1
+            status.storage.topic=connect-status
+            status.storage.partitions=1
+            status.storage.replication.factor=1
+            session.timeout.ms=6000
+            heartbeat.interval.ms=1000
+            scheduled.rebalance.max.delay.ms=0
+            """
                 .formatted(bootstrap(), port + 2));
     List<String> kafka =
         new ArrayList<>(List.of(System.getProperty("java.class.path").split(File.pathSeparator)));
     Stream.of(ConvergeSourceConnector.class, ConvergeClient.class, FreePorts.class)
-        .forEach(
-            own ->
-                assertThat(kafka.remove(Child.location(own))).as("%s in %s", own, kafka).isTrue());
+        .forEach(own ->
+            assertThat(kafka.remove(Child.location(own))).as("%s in %s", own, kafka).isTrue());
     broker = new Child(directory, "broker", kafka, Broker.class.getName(), "broker.properties");
     worker =
         new Child(

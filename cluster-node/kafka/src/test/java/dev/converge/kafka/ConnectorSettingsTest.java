@@ -98,10 +98,8 @@ class ConnectorSettingsTest {
             connector.alterOffsets(
                 Map.of(), Collections.singletonMap(Map.of("table", "order"), null)))
         .isTrue();
-    assertThatThrownBy(
-            () ->
-                connector.alterOffsets(
-                    Map.of(), Map.of(Map.of("type", "order"), Map.of("cursor", 7))))
+    assertThatThrownBy(() ->
+            connector.alterOffsets(Map.of(), Map.of(Map.of("type", "order"), Map.of("cursor", 7))))
         .isInstanceOf(ConnectException.class)
         .hasMessageContaining("the format is");
   }

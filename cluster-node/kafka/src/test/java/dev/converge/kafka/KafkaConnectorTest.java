@@ -176,13 +176,12 @@ class KafkaConnectorTest {
         ids.stream().map(id -> new Queued(id, patch(first), "first " + ids.indexOf(id))).toList());
     write(0, "stock", List.of(new Queued("s-0", Command.of("delete"), "early")));
     await("final states")
-        .until(
-            () ->
-                nodes.feed("stock", "states").stream()
-                            .filter(one -> one.at("/state/deleted").asBoolean())
-                            .count()
-                        == 1
-                    && nodes.feed("stock", "states").size() == ids.size());
+        .until(() ->
+            nodes.feed("stock", "states").stream()
+                        .filter(one -> one.at("/state/deleted").asBoolean())
+                        .count()
+                    == 1
+                && nodes.feed("stock", "states").size() == ids.size());
 
     Map<String, String> states = Manual.settings(1);
     states.remove("topic.prefix");
@@ -224,35 +223,29 @@ class KafkaConnectorTest {
     // The broker compacts only closed segments, and closes one only when it appends a record.
     int[] round = {0};
     await("compaction")
-        .until(
-            () -> {
-              write(
-                  0,
-                  "stock",
-                  List.of(
-                      new Queued("filler", patch(Map.of("n", ++round[0])), "filler " + round[0])));
-              return all("converge.stock").stream()
-                      .filter(record -> !record.key().equals("filler"))
-                      .count()
-                  == ids.size();
-            });
+        .until(() -> {
+          write(
+              0,
+              "stock",
+              List.of(new Queued("filler", patch(Map.of("n", ++round[0])), "filler " + round[0])));
+          return all("converge.stock").stream()
+                  .filter(record -> !record.key().equals("filler"))
+                  .count()
+              == ids.size();
+        });
     await("the last filler")
-        .until(
-            () ->
-                all("converge.stock").stream()
-                    .anyMatch(
-                        record ->
-                            record.key().equals("filler")
-                                && json(record.value()).at("/data/state/fields/n").asInt()
-                                    == round[0]));
+        .until(() ->
+            all("converge.stock").stream()
+                .anyMatch(record ->
+                    record.key().equals("filler")
+                        && json(record.value()).at("/data/state/fields/n").asInt() == round[0]));
     Map<String, JsonNode> published = new HashMap<>();
     all("converge.stock")
-        .forEach(
-            record ->
-                published.compute(
-                    record.key(),
-                    (id, old) ->
-                        record.value() == null ? null : json(record.value()).at("/data/state")));
+        .forEach(record ->
+            published.compute(
+                record.key(),
+                (id, old) ->
+                    record.value() == null ? null : json(record.value()).at("/data/state")));
 
     Nodes.command(
             directory,
@@ -356,16 +349,15 @@ class KafkaConnectorTest {
       Map<String, List<CloudEvent>> byEntity =
           records.stream().collect(groupingBy(CloudEvent::getSubject));
       assertThat(byEntity.keySet()).isEqualTo(expected.keySet());
-      byEntity.forEach(
-          (id, ofEntity) -> {
-            assertThat(ofEntity.stream().map(one -> data(one).at("/event/fields/n").asText()))
-                .as(id)
-                .containsExactlyElementsOf(expected.get(id))
-                .doesNotHaveDuplicates();
-            assertThat(ofEntity.stream().map(one -> (String) one.getExtension("hybridtime")))
-                .as(id)
-                .isSorted();
-          });
+      byEntity.forEach((id, ofEntity) -> {
+        assertThat(ofEntity.stream().map(one -> data(one).at("/event/fields/n").asText()))
+            .as(id)
+            .containsExactlyElementsOf(expected.get(id))
+            .doesNotHaveDuplicates();
+        assertThat(ofEntity.stream().map(one -> (String) one.getExtension("hybridtime")))
+            .as(id)
+            .isSorted();
+      });
       assertThat(records.stream().map(CloudEvent::getId).distinct().count()).isEqualTo(events / 2);
     }
     connect.call("DELETE", "/connectors/events", null);
@@ -414,14 +406,13 @@ class KafkaConnectorTest {
     Write everywhere = Write.replicas(3).key("before");
     await("three members")
         .ignoreException(CompletionException.class)
-        .untilAsserted(
-            () ->
-                join(
-                    nodes
-                        .client(3)
-                        .newSession()
-                        .entities(type)
-                        .run("before", patch(Map.of("n", 0)), everywhere)));
+        .untilAsserted(() ->
+            join(
+                nodes
+                    .client(3)
+                    .newSession()
+                    .entities(type)
+                    .run("before", patch(Map.of("n", 0)), everywhere)));
     assertThat(nodes.send(3, "POST", "/v1/faults/partition", others).statusCode()).isEqualTo(200);
     List<Queued> unreplicated =
         IntStream.range(0, 8)
@@ -515,15 +506,14 @@ class KafkaConnectorTest {
         node.start();
         node.awaitReady();
         await("compaction")
-            .until(
-                () ->
-                    node.send(
-                                1,
-                                "GET",
-                                "/v1/feed?type=cart&from=" + Envelope.percentEncoded(stale),
-                                null)
-                            .statusCode()
-                        == 410);
+            .until(() ->
+                node.send(
+                            1,
+                            "GET",
+                            "/v1/feed?type=cart&from=" + Envelope.percentEncoded(stale),
+                            null)
+                        .statusCode()
+                    == 410);
         connect.resume("idle");
         addAndAwait(node, "c-2", add).close();
         assertThat(topic.read())

@@ -105,11 +105,10 @@ final class Nodes implements AutoCloseable {
 
   void awaitReady() {
     numbers()
-        .forEach(
-            node ->
-                process(node)
-                    .awaitStart()
-                    .until(() -> send(node, "GET", "/health/ready", null).statusCode() == 200));
+        .forEach(node ->
+            process(node)
+                .awaitStart()
+                .until(() -> send(node, "GET", "/health/ready", null).statusCode() == 200));
   }
 
   HttpResponse<byte[]> send(int node, String method, String path, JsonNode body) {

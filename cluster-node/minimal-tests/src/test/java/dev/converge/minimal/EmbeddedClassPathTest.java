@@ -125,10 +125,9 @@ class EmbeddedClassPathTest {
 
   @Test
   void aTextIndexNamesLucene() {
-    assertThatThrownBy(
-            () ->
-                alone("converge { documents.note {}, indexes.note.words = [text(fields.title)] }")
-                    .start())
+    assertThatThrownBy(() ->
+            alone("converge { documents.note {}, indexes.note.words = [text(fields.title)] }")
+                .start())
         .hasMessageContaining("lucene-analysis-common");
   }
 
@@ -183,22 +182,19 @@ class EmbeddedClassPathTest {
         Awaitility.await()
             .atMost(LIMIT)
             .ignoreExceptions()
-            .untilAsserted(
-                () -> {
-                  assertThat(done(node.entities().get(SUM, "x").get()).state()).isEqualTo(15);
-                  assertThat(
-                          done(node.store().get(visits, Consistency.LOCAL)).orElseThrow().value())
-                      .isEqualTo(3);
-                  assertThat(
-                          done(node.store().get(balance, Consistency.LOCAL)).orElseThrow().value())
-                      .isEqualTo(-6);
-                  assertThat(done(node.store().get(guests, Consistency.LOCAL)).orElseThrow().size())
-                      .isEqualTo(3);
-                  assertThat(done(node.store().get(online, Consistency.LOCAL)).orElseThrow().size())
-                      .isEqualTo(3);
-                  assertThat(done(node.store().get(last, Consistency.LOCAL)).orElseThrow().value())
-                      .contains(JsonValue.parse("2"));
-                });
+            .untilAsserted(() -> {
+              assertThat(done(node.entities().get(SUM, "x").get()).state()).isEqualTo(15);
+              assertThat(done(node.store().get(visits, Consistency.LOCAL)).orElseThrow().value())
+                  .isEqualTo(3);
+              assertThat(done(node.store().get(balance, Consistency.LOCAL)).orElseThrow().value())
+                  .isEqualTo(-6);
+              assertThat(done(node.store().get(guests, Consistency.LOCAL)).orElseThrow().size())
+                  .isEqualTo(3);
+              assertThat(done(node.store().get(online, Consistency.LOCAL)).orElseThrow().size())
+                  .isEqualTo(3);
+              assertThat(done(node.store().get(last, Consistency.LOCAL)).orElseThrow().value())
+                  .contains(JsonValue.parse("2"));
+            });
       }
       assertThatThrownBy(nodes.get(0)::metrics).hasMessageContaining(CORE);
     } finally {

@@ -52,12 +52,11 @@ final class Fence {
   /** Takes the projection over from any other runner, and returns the new token. */
   String claim() {
     String token = UUID.randomUUID().toString();
-    commit(
-        connection -> {
-          if (update(connection, REPLACE, token, projection) == 0) {
-            update(connection, INSERT, token, projection);
-          }
-        });
+    commit(connection -> {
+      if (update(connection, REPLACE, token, projection) == 0) {
+        update(connection, INSERT, token, projection);
+      }
+    });
     return token;
   }
 

@@ -44,13 +44,12 @@ final class FencedSource<E, S> extends SourceProvider<String, FencedSource.Batch
     watch.restarted();
     return source
         .pages(offset)
-        .<Batch<E, S>>mapConcat(
-            page -> {
-              watch.read(page);
-              return page.changes().isEmpty()
-                  ? List.<Batch<E, S>>of()
-                  : List.of(new Batch<E, S>(token, page.changes()));
-            });
+        .<Batch<E, S>>mapConcat(page -> {
+          watch.read(page);
+          return page.changes().isEmpty()
+              ? List.<Batch<E, S>>of()
+              : List.of(new Batch<E, S>(token, page.changes()));
+        });
   }
 
   @Override

@@ -1,9 +1,9 @@
 package dev.converge.projection;
 
 import dev.converge.pekko.EntityKey;
+import dev.converge.projection.FencedSource.Batch;
 import dev.converge.replica.feed.FeedReaders;
 import dev.converge.replica.threads.Scheduler;
-import dev.converge.projection.FencedSource.Batch;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.projection.HandlerRecoveryStrategy;
 import org.apache.pekko.projection.ProjectionId;

@@ -161,11 +161,10 @@ class JdbcProjectionsTest {
   /** Writes an event, and waits until a projection that starts now gets it in a first state. */
   private static void addBefore(EntityType<Add, Add, Long> type, String id, long by) {
     add(type, id, by);
-    eventually(
-        () ->
-            assertThat(join(node.entities().feed().page(FeedCursor.START, 1_000)).events())
-                .anyMatch(
-                    one -> one.event().type().equals(type.name()) && one.event().id().equals(id)));
+    eventually(() ->
+        assertThat(join(node.entities().feed().page(FeedCursor.START, 1_000)).events())
+            .anyMatch(
+                one -> one.event().type().equals(type.name()) && one.event().id().equals(id)));
   }
 
   private static String line(Change<Add, Long> change) {
@@ -219,10 +218,9 @@ class JdbcProjectionsTest {
     add(FAILING, "a", 2);
     eventually(() -> assertThat(applied("failing")).hasSizeGreaterThanOrEqualTo(3));
     join(node.entities().erase(FAILING, "a", "on request", RunOptions.DEFAULT));
-    eventually(
-        () ->
-            assertThat(applied("failing"))
-                .containsExactly("a is 5", "a + 1 = 6", "a + 2 = 8", "a is erased"));
+    eventually(() ->
+        assertThat(applied("failing"))
+            .containsExactly("a is 5", "a + 1 = 6", "a + 2 = 8", "a is erased"));
     assertThat(hasFailed).isTrue();
   }
 
@@ -370,14 +368,13 @@ class JdbcProjectionsTest {
   void anInvalidNameIsRejectedBeforeAnythingStarts() {
     ConvergeSource<Add, Long> source = ConvergeSource.of(node.entities(), RARE);
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                JdbcProjections.behavior(
-                    node.system(),
-                    "my orders",
-                    source,
-                    JdbcProjectionsTest::connect,
-                    (connection, change) -> {}))
+        .isThrownBy(() ->
+            JdbcProjections.behavior(
+                node.system(),
+                "my orders",
+                source,
+                JdbcProjectionsTest::connect,
+                (connection, change) -> {}))
         .withMessageContaining("'my orders'");
   }
 }

@@ -151,13 +151,12 @@ final class Exchange {
             timeout.toNanos(),
             expiresAt,
             Payloads.pack(request, system)));
-    return result.thenApply(
-        ended -> {
-          if (ended.outcome() == Outcome.NOT_HERE) {
-            routes.forget(partition, route);
-          }
-          return ended;
-        });
+    return result.thenApply(ended -> {
+      if (ended.outcome() == Outcome.NOT_HERE) {
+        routes.forget(partition, route);
+      }
+      return ended;
+    });
   }
 
   CompletionStage<Result> call(Address worker, String service, byte[] request, Duration timeout) {
@@ -206,13 +205,12 @@ final class Exchange {
     CompletableFuture<Result> result = new CompletableFuture<>();
     pending.put(id, new Pending(host, partition, delivery, result));
     ends.sent().increment();
-    result.thenAccept(
-        ended -> {
-          pending.remove(id);
-          if (ended.outcome() == Outcome.UNKNOWN && delivery != Delivery.POLL) {
-            ends.unanswered().increment();
-          }
-        });
+    result.thenAccept(ended -> {
+      pending.remove(id);
+      if (ended.outcome() == Outcome.UNKNOWN && delivery != Delivery.POLL) {
+        ends.unanswered().increment();
+      }
+    });
     return result.completeOnTimeout(
         Result.of(Outcome.UNKNOWN, "the request has timed out"),
         timeout.toNanos(),
@@ -243,13 +241,12 @@ final class Exchange {
     Pending call = pending.get(reply.id());
     if (call != null) {
       Payloads.unpack(reply.payload(), system)
-          .whenComplete(
-              (bytes, error) ->
-                  call.result()
-                      .complete(
-                          error == null
-                              ? new Result(reply.outcome(), bytes)
-                              : Result.of(Outcome.UNKNOWN, "the response was interrupted")));
+          .whenComplete((bytes, error) ->
+              call.result()
+                  .complete(
+                      error == null
+                          ? new Result(reply.outcome(), bytes)
+                          : Result.of(Outcome.UNKNOWN, "the response was interrupted")));
     }
   }
 
@@ -265,11 +262,10 @@ final class Exchange {
                     : run(call, request, deadline),
             ends.scheduler())
         .exceptionally(error -> Result.of(Outcome.UNKNOWN, Failures.cause(error).toString()))
-        .thenAccept(
-            result ->
-                send(
-                    caller,
-                    new Reply(call.id(), result.outcome(), Payloads.pack(result.bytes(), system))));
+        .thenAccept(result ->
+            send(
+                caller,
+                new Reply(call.id(), result.outcome(), Payloads.pack(result.bytes(), system))));
   }
 
   private CompletionStage<Result> run(Call call, byte[] request, long deadline) {

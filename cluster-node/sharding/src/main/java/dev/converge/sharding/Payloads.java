@@ -49,12 +49,11 @@ final class Payloads {
     byte[] bytes = new byte[length];
     return ScalaStages.plain(
             pieces.getSource().runFold(ByteBuffer.wrap(bytes), ByteBuffer::put, system))
-        .thenApply(
-            whole -> {
-              if (whole.hasRemaining()) {
-                throw new IllegalStateException("the message is incomplete");
-              }
-              return bytes;
-            });
+        .thenApply(whole -> {
+          if (whole.hasRemaining()) {
+            throw new IllegalStateException("the message is incomplete");
+          }
+          return bytes;
+        });
   }
 }

@@ -65,9 +65,8 @@ final class RolloutAllocation implements ActorSystemDependentAllocationStrategy 
     List<List<String>> older = new ArrayList<>();
     List<List<String>> newer = new ArrayList<>();
     CollectionConverters.asJava(shards)
-        .forEach(
-            (worker, own) ->
-                (outdated.contains(worker) ? older : newer).add(CollectionConverters.asJava(own)));
+        .forEach((worker, own) ->
+            (outdated.contains(worker) ? older : newer).add(CollectionConverters.asJava(own)));
     boolean isCalm = moving.isEmpty() && cluster.state().getUnreachable().isEmpty();
     Set<String> moves = isCalm ? toMove(older, newer) : Set.of();
     return Future.successful(

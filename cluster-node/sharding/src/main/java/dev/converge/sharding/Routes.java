@@ -64,12 +64,11 @@ final class Routes {
     Route route = new Route(endpoint, located.sentAt(), now, offset);
     Set<Integer> affected = new HashSet<>(served);
     affected.add(located.partition());
-    routes.forEach(
-        (partition, known) -> {
-          if (known.endpoint().equals(endpoint)) {
-            affected.add(partition);
-          }
-        });
+    routes.forEach((partition, known) -> {
+      if (known.endpoint().equals(endpoint)) {
+        affected.add(partition);
+      }
+    });
     List<Integer> moved = new ArrayList<>();
     for (int partition : affected) {
       boolean wasThere = leadsTo(partition, endpoint, now);

@@ -82,11 +82,8 @@ final class Services {
     return assignment
         .drained
         .completeOnTimeout(null, DRAIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-        .thenCompose(
-            _ ->
-                assignments.containsKey(partition)
-                    ? assignment.drained
-                    : hosting.revoke(partition));
+        .thenCompose(_ ->
+            assignments.containsKey(partition) ? assignment.drained : hosting.revoke(partition));
   }
 
   /** Closes a partition at once. */
@@ -139,12 +136,11 @@ final class Services {
       assignment.holds++;
     }
     AtomicBoolean isOpen = new AtomicBoolean(true);
-    return Optional.of(
-        () -> {
-          if (isOpen.getAndSet(false)) {
-            release(assignment);
-          }
-        });
+    return Optional.of(() -> {
+      if (isOpen.getAndSet(false)) {
+        release(assignment);
+      }
+    });
   }
 
   private static void release(Assignment assignment) {
@@ -179,10 +175,9 @@ final class Services {
     } catch (RuntimeException e) {
       response = CompletableFuture.failedFuture(e);
     }
-    response.whenComplete(
-        (bytes, error) ->
-            result.complete(
-                error == null ? done(bytes) : failure(service, partition, Failures.cause(error))));
+    response.whenComplete((bytes, error) ->
+        result.complete(
+            error == null ? done(bytes) : failure(service, partition, Failures.cause(error))));
     return result.completeOnTimeout(
         Result.of(Outcome.UNKNOWN, "the request has timed out"),
         request.timeout().toNanos(),

@@ -188,16 +188,14 @@ final class ShardedRegion implements RegionMember {
       return services.run(service, new Request(-1, worker, timeout, request), false);
     }
     return workerSystem()
-        .flatMap(
-            workerSystem ->
-                workerSystem
-                    .directory
-                    .addressOf(worker)
-                    .map(it -> workerSystem.exchange.call(it, service, request, timeout)))
-        .orElseGet(
-            () ->
-                CompletableFuture.completedFuture(
-                    Result.of(Outcome.UNKNOWN, "it is not a reachable member of the region")));
+        .flatMap(workerSystem ->
+            workerSystem
+                .directory
+                .addressOf(worker)
+                .map(it -> workerSystem.exchange.call(it, service, request, timeout)))
+        .orElseGet(() ->
+            CompletableFuture.completedFuture(
+                Result.of(Outcome.UNKNOWN, "it is not a reachable member of the region")));
   }
 
   @Override

@@ -54,16 +54,14 @@ final class WorkerRegistry implements AutoCloseable {
 
   /** Creates the table if it is missing, and deletes the rows of workers that are long gone. */
   void prepare() throws SQLException {
-    connection.use(
-        it -> {
-          LeaseTable.createTable(
-              it,
-              "converge_workers (name text PRIMARY KEY, run text NOT NULL, address text NOT NULL,"
-                  + " is_member boolean NOT NULL, since timestamptz NOT NULL, expires timestamptz NOT NULL)");
-          return update(
-              it,
-              "DELETE FROM converge_workers WHERE expires < clock_timestamp() - interval '1 hour'");
-        });
+    connection.use(it -> {
+      LeaseTable.createTable(
+          it,
+          "converge_workers (name text PRIMARY KEY, run text NOT NULL, address text NOT NULL,"
+              + " is_member boolean NOT NULL, since timestamptz NOT NULL, expires timestamptz NOT NULL)");
+      return update(
+          it, "DELETE FROM converge_workers WHERE expires < clock_timestamp() - interval '1 hour'");
+    });
   }
 
   /** Renews this worker's row; returns false if a running worker has the same name. */
@@ -75,17 +73,16 @@ final class WorkerRegistry implements AutoCloseable {
    * Returns the addresses of the workers that are members of a cluster, the longest-serving first.
    */
   List<String> members() throws SQLException {
-    return connection.use(
-        it -> {
-          try (PreparedStatement query = it.prepareStatement(MEMBERS);
-              ResultSet rows = query.executeQuery()) {
-            List<String> addresses = new ArrayList<>();
-            while (rows.next()) {
-              addresses.add(rows.getString(1));
-            }
-            return addresses;
-          }
-        });
+    return connection.use(it -> {
+      try (PreparedStatement query = it.prepareStatement(MEMBERS);
+          ResultSet rows = query.executeQuery()) {
+        List<String> addresses = new ArrayList<>();
+        while (rows.next()) {
+          addresses.add(rows.getString(1));
+        }
+        return addresses;
+      }
+    });
   }
 
   /**
@@ -93,13 +90,12 @@ final class WorkerRegistry implements AutoCloseable {
    * even an expired one.
    */
   long renewals() throws SQLException {
-    return connection.use(
-        it -> {
-          try (PreparedStatement query = it.prepareStatement(RENEWALS);
-              ResultSet rows = query.executeQuery()) {
-            return rows.next() ? rows.getLong(1) : 0;
-          }
-        });
+    return connection.use(it -> {
+      try (PreparedStatement query = it.prepareStatement(RENEWALS);
+          ResultSet rows = query.executeQuery()) {
+        return rows.next() ? rows.getLong(1) : 0;
+      }
+    });
   }
 
   private static int update(Connection connection, String sql, Object... values)

@@ -100,13 +100,12 @@ class DepartureTest {
   private static void awaitRoute(WorkerSystem from, BooleanSupplier isFound) {
     await()
         .atMost(LIMIT)
-        .until(
-            () -> {
-              if (isFound.getAsBoolean()) {
-                return true;
-              }
-              from.exchange.locateAll();
-              return false;
-            });
+        .until(() -> {
+          if (isFound.getAsBoolean()) {
+            return true;
+          }
+          from.exchange.locateAll();
+          return false;
+        });
   }
 }

@@ -71,13 +71,12 @@ public final class ConvergeAutoConfiguration {
     return ready ->
         CompletableFuture.anyOf(
                 node.over().toCompletableFuture(), node.terminated().toCompletableFuture())
-            .whenComplete(
-                (_, _) -> {
-                  if (!ready.getApplicationContext().isClosed()) {
-                    AvailabilityChangeEvent.publish(
-                        ready.getApplicationContext(), LivenessState.BROKEN);
-                  }
-                });
+            .whenComplete((_, _) -> {
+              if (!ready.getApplicationContext().isClosed()) {
+                AvailabilityChangeEvent.publish(
+                    ready.getApplicationContext(), LivenessState.BROKEN);
+              }
+            });
   }
 
   @Configuration(proxyBeanMethods = false)

@@ -21,17 +21,14 @@ record HealthReport(String status, Map<String, Object> details) {
     Map<String, Object> details = new LinkedHashMap<>();
     details.put("node", node.name());
     node.region()
-        .ifPresent(
-            region -> {
-              details.put("region", region);
-              details.put("hostedPartitions", node.hostedPartitions());
-            });
+        .ifPresent(region -> {
+          details.put("region", region);
+          details.put("hostedPartitions", node.hostedPartitions());
+        });
     if (terminated.isDone()) {
       details.put(
           "reason",
-          terminated
-              .handle((_, error) -> error == null ? "stopped" : error.toString())
-              .join());
+          terminated.handle((_, error) -> error == null ? "stopped" : error.toString()).join());
       return new HealthReport("DOWN", details);
     }
     if (node.over().toCompletableFuture().isDone()) {

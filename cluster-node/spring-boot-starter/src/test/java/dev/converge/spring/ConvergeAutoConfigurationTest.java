@@ -3,9 +3,9 @@ package dev.converge.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.converge.entity.internal.builtin.CounterType;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.FreePorts;
-import dev.converge.entity.internal.builtin.CounterType;
 import dev.converge.node.store.DistributedData;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
@@ -56,25 +56,24 @@ class ConvergeAutoConfigurationTest {
     application(data)
         .withClassLoader(new FilteredClassLoader(HealthIndicator.class, MeterBinder.class))
         .withBean(EntityType.class, () -> own)
-        .run(
-            context -> {
-              assertThat(context)
-                  .hasSingleBean(DistributedData.class)
-                  .doesNotHaveBean(NodeHealth.class)
-                  .doesNotHaveBean(NodeMeters.class);
-              assertThat(
-                      context
-                          .getBean(Entities.class)
-                          .get(own, "x")
-                          .get()
-                          .toCompletableFuture()
-                          .join()
-                          .state())
-                  .isZero();
-              ConvergeNode node = context.getBean(ConvergeNode.class);
-              assertThat(node.types()).noneMatch(served -> served.type().equals(own));
-              node.terminated().thenAccept(stopped::complete);
-            });
+        .run(context -> {
+          assertThat(context)
+              .hasSingleBean(DistributedData.class)
+              .doesNotHaveBean(NodeHealth.class)
+              .doesNotHaveBean(NodeMeters.class);
+          assertThat(
+                  context
+                      .getBean(Entities.class)
+                      .get(own, "x")
+                      .get()
+                      .toCompletableFuture()
+                      .join()
+                      .state())
+              .isZero();
+          ConvergeNode node = context.getBean(ConvergeNode.class);
+          assertThat(node.types()).noneMatch(served -> served.type().equals(own));
+          node.terminated().thenAccept(stopped::complete);
+        });
     assertThat(stopped).isCompleted();
   }
 
@@ -82,60 +81,54 @@ class ConvergeAutoConfigurationTest {
   void aNodeThatFailsIsDownAndBreaksLiveness(@TempDir Path data) {
     application(data)
         .withBean(ApplicationAvailabilityBean.class)
-        .run(
-            context -> {
-              context.publishEvent(
-                  new ApplicationReadyEvent(
-                      new SpringApplication(),
-                      new String[0],
-                      context.getSourceApplicationContext(),
-                      Duration.ZERO));
-              AvailabilityChangeEvent.publish(context, LivenessState.CORRECT);
-              NodeHealth health = context.getBean(NodeHealth.class);
-              assertThat(health.health().getStatus()).isEqualTo(Status.UP);
-              assertThat(health.health().getDetails()).doesNotContainKey("region");
+        .run(context -> {
+          context.publishEvent(
+              new ApplicationReadyEvent(
+                  new SpringApplication(),
+                  new String[0],
+                  context.getSourceApplicationContext(),
+                  Duration.ZERO));
+          AvailabilityChangeEvent.publish(context, LivenessState.CORRECT);
+          NodeHealth health = context.getBean(NodeHealth.class);
+          assertThat(health.health().getStatus()).isEqualTo(Status.UP);
+          assertThat(health.health().getDetails()).doesNotContainKey("region");
 
-              context.getBean(ConvergeNode.class).system().terminate();
-              await()
-                  .atMost(Duration.ofSeconds(90))
-                  .until(
-                      () ->
-                          context.getBean(ApplicationAvailabilityBean.class).getLivenessState()
-                              == LivenessState.BROKEN);
-              assertThat(health.health().getStatus()).isEqualTo(Status.DOWN);
-              assertThat(health.health().getDetails().toString()).contains("cannot continue");
-            });
+          context.getBean(ConvergeNode.class).system().terminate();
+          await()
+              .atMost(Duration.ofSeconds(90))
+              .until(() ->
+                  context.getBean(ApplicationAvailabilityBean.class).getLivenessState()
+                      == LivenessState.BROKEN);
+          assertThat(health.health().getStatus()).isEqualTo(Status.DOWN);
+          assertThat(health.health().getDetails().toString()).contains("cannot continue");
+        });
   }
 
   @Test
   void aClosedPartitionIsADetailOfANodeThatIsUp(@TempDir Path data) throws IOException {
     ApplicationContextRunner partitioned =
         application(data).withPropertyValues("converge.partitions.count=2");
-    partitioned.run(
-        context ->
-            assertThat(context.getBean(NodeHealth.class).health().getDetails())
-                .doesNotContainKey("unavailablePartitions"));
+    partitioned.run(context ->
+        assertThat(context.getBean(NodeHealth.class).health().getDetails())
+            .doesNotContainKey("unavailablePartitions"));
     Files.move(data.resolve("partitions/1"), data.resolve("aside"));
 
-    partitioned.run(
-        context -> {
-          NodeHealth health = context.getBean(NodeHealth.class);
-          assertThat(health.health().getStatus()).isEqualTo(Status.UP);
-          assertThat(health.health().getDetails())
-              .containsEntry("unavailablePartitions", List.of(1));
-        });
+    partitioned.run(context -> {
+      NodeHealth health = context.getBean(NodeHealth.class);
+      assertThat(health.health().getStatus()).isEqualTo(Status.UP);
+      assertThat(health.health().getDetails()).containsEntry("unavailablePartitions", List.of(1));
+    });
   }
 
   @Test
   void saysWhatIsMissingUnlessItIsSwitchedOff() {
-    bare.run(
-        context ->
-            assertThat(
-                    new StartFailureAnalyzer()
-                        .analyze(Objects.requireNonNull(context.getStartupFailure())))
-                .extracting(FailureAnalysis::getDescription)
-                .asString()
-                .contains("converge.node.name"));
+    bare.run(context ->
+        assertThat(
+                new StartFailureAnalyzer()
+                    .analyze(Objects.requireNonNull(context.getStartupFailure())))
+            .extracting(FailureAnalysis::getDescription)
+            .asString()
+            .contains("converge.node.name"));
     bare.withPropertyValues("converge.enabled=false")
         .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(ConvergeNode.class));
   }

@@ -87,14 +87,13 @@ class SpringSettingsTest {
     SettingNames names = new SettingNames();
     assertThat(ConfigFactory.parseResources("reference-converge.conf").entrySet())
         .isNotEmpty()
-        .allSatisfy(
-            setting ->
-                assertThat(
-                        String.join(
-                            ".",
-                            names.path(
-                                ConfigurationPropertyName.of(setting.getKey().replace("-", "")))))
-                    .isEqualTo(setting.getKey()));
+        .allSatisfy(setting ->
+            assertThat(
+                    String.join(
+                        ".",
+                        names.path(
+                            ConfigurationPropertyName.of(setting.getKey().replace("-", "")))))
+                .isEqualTo(setting.getKey()));
   }
 
   @Test

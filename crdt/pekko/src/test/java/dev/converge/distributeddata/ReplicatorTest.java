@@ -139,12 +139,11 @@ class ReplicatorTest {
   private void awaitEverywhere(Set<String> expected) {
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () -> {
-              for (int node = 0; node < systems.size(); node++) {
-                assertThat(tags(node)).isEqualTo(expected);
-              }
-            });
+        .untilAsserted(() -> {
+          for (int node = 0; node < systems.size(); node++) {
+            assertThat(tags(node)).isEqualTo(expected);
+          }
+        });
   }
 
   @Test

@@ -29,11 +29,10 @@ final class BoundedCounterCodec extends CrdtCodec<BoundedCounter> {
     Replicas replicas = Replicas.of(all);
     replicas.write(out);
     out.writeVarint(given.size());
-    given.forEach(
-        (giver, row) -> {
-          out.writeVarint(replicas.indexOf(giver));
-          writeRow(out, replicas, row);
-        });
+    given.forEach((giver, row) -> {
+      out.writeVarint(replicas.indexOf(giver));
+      writeRow(out, replicas, row);
+    });
     writeRow(out, replicas, counter.taken());
   }
 

@@ -25,16 +25,15 @@ final class FirstDots {
     int[] from = new int[replicas.size() + 1];
     FirstDot first = new FirstDot();
     int[] filled = {0};
-    map.forEach(
-        (key, store) -> {
-          int i = filled[0]++;
-          first.of(store);
-          unsortedKeys[i] = key;
-          unsortedStores[i] = store;
-          who[i] = replicas.indexOf(first.replica());
-          sequences[i] = first.sequence();
-          from[who[i] + 1]++;
-        });
+    map.forEach((key, store) -> {
+      int i = filled[0]++;
+      first.of(store);
+      unsortedKeys[i] = key;
+      unsortedStores[i] = store;
+      who[i] = replicas.indexOf(first.replica());
+      sequences[i] = first.sequence();
+      from[who[i] + 1]++;
+    });
     for (int i : order(who, sequences, from)) {
       keys.add((K) unsortedKeys[i]);
       stores.add((S) unsortedStores[i]);

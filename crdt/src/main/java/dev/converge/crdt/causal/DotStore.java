@@ -162,12 +162,11 @@ public abstract sealed class DotStore permits DotSet, DotFun, DotMap {
    */
   private static List<Dot> relevant(DotStore delta, CausalContext seen, CausalContext base) {
     List<Dot> dots = new ArrayList<>(4);
-    delta.forEachDot(
-        dot -> {
-          if (!base.contains(dot)) {
-            dots.add(dot);
-          }
-        });
+    delta.forEachDot(dot -> {
+      if (!base.contains(dot)) {
+        dots.add(dot);
+      }
+    });
     seen.forEachCommon(base, dots::add);
     return dots;
   }

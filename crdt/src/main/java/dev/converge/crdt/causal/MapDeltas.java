@@ -86,12 +86,11 @@ final class MapDeltas {
       if (delta.context().size() <= present.size()) {
         addIf(delta.context(), present, seen);
       } else {
-        present.forEachDot(
-            dot -> {
-              if (delta.context().contains(dot)) {
-                seen.add(dot);
-              }
-            });
+        present.forEachDot(dot -> {
+          if (delta.context().contains(dot)) {
+            seen.add(dot);
+          }
+        });
       }
     }
     T store = delta.store();
@@ -109,14 +108,13 @@ final class MapDeltas {
     List<Dot> gone = new ArrayList<>(2);
     delta
         .context()
-        .forEach(
-            dot -> {
-              if (delta.store().contains(dot)) {
-                added[0] = dot;
-              } else {
-                gone.add(dot);
-              }
-            });
+        .forEach(dot -> {
+          if (delta.store().contains(dot)) {
+            added[0] = dot;
+          } else {
+            gone.add(dot);
+          }
+        });
     return Causal.made(
         DotMap.of(key, delta.store()),
         delta.context(),
@@ -127,12 +125,11 @@ final class MapDeltas {
   }
 
   private static void addIf(CausalContext few, DotStore present, List<Dot> seen) {
-    few.forEach(
-        dot -> {
-          if (present.contains(dot)) {
-            seen.add(dot);
-          }
-        });
+    few.forEach(dot -> {
+      if (present.contains(dot)) {
+        seen.add(dot);
+      }
+    });
   }
 
   /**

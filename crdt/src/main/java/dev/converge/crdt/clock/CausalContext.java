@@ -268,20 +268,18 @@ public final class CausalContext implements Crdt<CausalContext> {
    * dot beyond {@code other}'s vector.
    */
   public void forEachBeyond(CausalContext other, Consumer<? super Dot> action) {
-    vector.forEach(
-        (replica, sequence) -> {
-          for (long s = other.vector.get(replica); s < sequence; s++) {
-            if (!other.cloud.contains(replica, s + 1)) {
-              action.accept(new Dot(replica, s + 1));
-            }
-          }
-        });
-    cloud.forEach(
-        dot -> {
-          if (!other.contains(dot)) {
-            action.accept(dot);
-          }
-        });
+    vector.forEach((replica, sequence) -> {
+      for (long s = other.vector.get(replica); s < sequence; s++) {
+        if (!other.cloud.contains(replica, s + 1)) {
+          action.accept(new Dot(replica, s + 1));
+        }
+      }
+    });
+    cloud.forEach(dot -> {
+      if (!other.contains(dot)) {
+        action.accept(dot);
+      }
+    });
   }
 
   /** The callback of {@link #forEachRun}. */
@@ -307,16 +305,15 @@ public final class CausalContext implements Crdt<CausalContext> {
    * cloud.
    */
   public void forEachCommon(CausalContext other, Consumer<? super Dot> action) {
-    forEachRun(
-        (replica, first, last) -> {
-          long seen = other.vector.get(replica);
-          long end = Math.min(last, Math.max(seen, other.cloud.max(replica)));
-          for (long s = first - 1; s < end; s++) {
-            if (s < seen || other.cloud.contains(replica, s + 1)) {
-              action.accept(new Dot(replica, s + 1));
-            }
-          }
-        });
+    forEachRun((replica, first, last) -> {
+      long seen = other.vector.get(replica);
+      long end = Math.min(last, Math.max(seen, other.cloud.max(replica)));
+      for (long s = first - 1; s < end; s++) {
+        if (s < seen || other.cloud.contains(replica, s + 1)) {
+          action.accept(new Dot(replica, s + 1));
+        }
+      }
+    });
   }
 
   /** Returns the contiguous part. */

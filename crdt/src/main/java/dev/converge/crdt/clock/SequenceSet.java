@@ -148,12 +148,11 @@ final class SequenceSet {
   /** Visits the numbers in ascending order. */
   void forEach(LongConsumer action) {
     allWords()
-        .forEach(
-            (key, word) -> {
-              for (long rest = word; rest != 0; rest &= rest - 1) {
-                action.accept((key << 6) + Long.numberOfTrailingZeros(rest));
-              }
-            });
+        .forEach((key, word) -> {
+          for (long rest = word; rest != 0; rest &= rest - 1) {
+            action.accept((key << 6) + Long.numberOfTrailingZeros(rest));
+          }
+        });
   }
 
   /** The callback of {@link #forEachRun}. */
@@ -167,23 +166,22 @@ final class SequenceSet {
   void forEachRun(RunConsumer action) {
     long[] run = {0, -1}; // none has begun
     allWords()
-        .forEach(
-            (key, word) -> {
-              long rest = word;
-              while (rest != 0) {
-                int from = Long.numberOfTrailingZeros(rest);
-                int length = Long.numberOfTrailingZeros(~(rest >>> from));
-                long first = (key << 6) + from;
-                if (run[1] < 0 || first - 1 != run[1]) {
-                  if (run[1] >= 0) {
-                    action.accept(run[0], run[1]);
-                  }
-                  run[0] = first;
-                }
-                run[1] = first + length - 1;
-                rest = from + length == Long.SIZE ? 0 : rest & (-1L << (from + length));
+        .forEach((key, word) -> {
+          long rest = word;
+          while (rest != 0) {
+            int from = Long.numberOfTrailingZeros(rest);
+            int length = Long.numberOfTrailingZeros(~(rest >>> from));
+            long first = (key << 6) + from;
+            if (run[1] < 0 || first - 1 != run[1]) {
+              if (run[1] >= 0) {
+                action.accept(run[0], run[1]);
               }
-            });
+              run[0] = first;
+            }
+            run[1] = first + length - 1;
+            rest = from + length == Long.SIZE ? 0 : rest & (-1L << (from + length));
+          }
+        });
     if (run[1] >= 0) {
       action.accept(run[0], run[1]);
     }

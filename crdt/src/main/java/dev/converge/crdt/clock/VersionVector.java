@@ -52,19 +52,15 @@ public final class VersionVector implements Crdt<VersionVector> {
    */
   public static VersionVector of(Map<ReplicaId, Long> entries) {
     TreeMap<ReplicaId, Long> copy = new TreeMap<>();
-    entries.forEach(
-        (replica, sequence) -> {
-          if (sequence < 0) {
-            throw new IllegalArgumentException(
-                "version vector entries must not be negative, but found "
-                    + replica
-                    + "="
-                    + sequence);
-          }
-          if (sequence > 0) {
-            copy.put(replica, sequence);
-          }
-        });
+    entries.forEach((replica, sequence) -> {
+      if (sequence < 0) {
+        throw new IllegalArgumentException(
+            "version vector entries must not be negative, but found " + replica + "=" + sequence);
+      }
+      if (sequence > 0) {
+        copy.put(replica, sequence);
+      }
+    });
     return ofSorted(copy);
   }
 

@@ -138,13 +138,12 @@ final class CrdtDeserializers extends Deserializers.Base {
         throw in.malformed("a value of type " + known.name() + " requires a store and a context");
       }
       CausalContext seen = context;
-      store.forEachDot(
-          dot -> {
-            if (!seen.contains(dot)) {
-              throw new IllegalArgumentException(
-                  "dot " + dot + " is in the store but not in the causal context");
-            }
-          });
+      store.forEachDot(dot -> {
+        if (!seen.contains(dot)) {
+          throw new IllegalArgumentException(
+              "dot " + dot + " is in the store but not in the causal context");
+        }
+      });
       // An empty store has no shape of its own to be asked for.
       DotStore alive = store.isEmpty() ? known.type().shape() : store;
       return known.type().restore(Causal.of(alive, seen));

@@ -27,9 +27,8 @@ final class DotText {
     TreeMap<ReplicaId, List<String>> runs = new TreeMap<>();
     context
         .vector()
-        .forEach(
-            (replica, last) ->
-                runs.computeIfAbsent(replica, r -> new ArrayList<>()).add(run(replica, 1, last)));
+        .forEach((replica, last) ->
+            runs.computeIfAbsent(replica, r -> new ArrayList<>()).add(run(replica, 1, last)));
     Dot first = null;
     Dot last = null;
     for (Dot dot : context.cloud()) {

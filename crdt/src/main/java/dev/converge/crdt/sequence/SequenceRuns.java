@@ -271,13 +271,12 @@ final class SequenceRuns {
   /** Adds the lengths of the blocks that have content; returns their sum. */
   long collectLengths(List<Integer> into) {
     long[] sum = new long[1];
-    forEachBlock(
-        (run, from, to, deleted) -> {
-          if (!deleted) {
-            into.add(to - from);
-            sum[0] += to - from;
-          }
-        });
+    forEachBlock((run, from, to, deleted) -> {
+      if (!deleted) {
+        into.add(to - from);
+        sum[0] += to - from;
+      }
+    });
     return sum[0];
   }
 
@@ -305,11 +304,10 @@ final class SequenceRuns {
   /** Adds the elements; the content of this replica's begins at {@code at}. Where it ends. */
   int addTo(Integration integration, List<Object> content, int at) {
     int[] next = {at};
-    forEachBlock(
-        (run, from, to, deleted) -> {
-          Object piece = deleted ? null : content.get(next[0]++);
-          integration.add(withContent(run.tombstone(from, to), piece));
-        });
+    forEachBlock((run, from, to, deleted) -> {
+      Object piece = deleted ? null : content.get(next[0]++);
+      integration.add(withContent(run.tombstone(from, to), piece));
+    });
     return next[0];
   }
 

@@ -197,24 +197,22 @@ class HostileBytesTest {
     claims.add(out -> out.writeVarint(1).writeString("a").writeVarint(0).writeVarint(most));
     claims.add(
         out -> out.writeVarint(1).writeString("a").writeVarint(0).writeVarint(1).writeVarint(most));
-    claims.add(
-        out ->
-            out.writeVarint(1)
-                .writeString("a")
-                .writeVarint(0)
-                .writeVarint(1)
-                .writeVarint(1)
-                .writeVarint(0)
-                .writeVarint(most));
-    claims.add(
-        out ->
-            out.writeVarint(1)
-                .writeString("a")
-                .writeVarint(0)
-                .writeVarint(3_000_000)
-                .writeVarint(0)
-                .writeBoolean(true)
-                .writeVarint(3_000_000));
+    claims.add(out ->
+        out.writeVarint(1)
+            .writeString("a")
+            .writeVarint(0)
+            .writeVarint(1)
+            .writeVarint(1)
+            .writeVarint(0)
+            .writeVarint(most));
+    claims.add(out ->
+        out.writeVarint(1)
+            .writeString("a")
+            .writeVarint(0)
+            .writeVarint(3_000_000)
+            .writeVarint(0)
+            .writeBoolean(true)
+            .writeVarint(3_000_000));
     for (Consumer<BinaryWriter> claim : claims) {
       BinaryWriter out = header("orset<string>");
       claim.accept(out);
@@ -313,12 +311,11 @@ class HostileBytesTest {
     assertThatThrownBy(() -> own.encode(unknown))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("no codec is registered");
-    assertThatThrownBy(
-            () ->
-                any.with(
-                    16,
-                    Float.class,
-                    Codecs.as("float", Codecs.float64(), Float::doubleValue, Double::floatValue)))
+    assertThatThrownBy(() ->
+            any.with(
+                16,
+                Float.class,
+                Codecs.as("float", Codecs.float64(), Float::doubleValue, Double::floatValue)))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

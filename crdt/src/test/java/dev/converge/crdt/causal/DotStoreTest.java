@@ -84,19 +84,17 @@ class DotStoreTest {
     Map<String, Map<String, Set<Dot>>> parts = new HashMap<>();
     fates.stream()
         .filter(alive)
-        .forEach(
-            f ->
-                parts
-                    .computeIfAbsent(f.key(), k -> new HashMap<>())
-                    .computeIfAbsent(f.innerKey(), k -> new HashSet<>())
-                    .add(f.dot()));
+        .forEach(f ->
+            parts
+                .computeIfAbsent(f.key(), k -> new HashMap<>())
+                .computeIfAbsent(f.innerKey(), k -> new HashSet<>())
+                .add(f.dot()));
     Map<String, DotMap<String, DotSet>> outer = new HashMap<>();
-    parts.forEach(
-        (key, inner) -> {
-          Map<String, DotSet> sets = new HashMap<>();
-          inner.forEach((k, dots) -> sets.put(k, DotSet.of(dots)));
-          outer.put(key, DotMap.of(sets));
-        });
+    parts.forEach((key, inner) -> {
+      Map<String, DotSet> sets = new HashMap<>();
+      inner.forEach((k, dots) -> sets.put(k, DotSet.of(dots)));
+      outer.put(key, DotMap.of(sets));
+    });
     return DotMap.of(outer);
   }
 

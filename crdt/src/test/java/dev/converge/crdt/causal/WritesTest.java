@@ -186,12 +186,11 @@ class WritesTest {
       // AssertJ would compare each dot with each, which takes most of a minute here.
       assertEquals(keys.keySet(), new HashSet<>(dots));
       assertEquals(keys.size(), dots.size());
-      map.forEach(
-          (key, store) -> {
-            if (store instanceof DotMap<?, ?> nested) {
-              check(strings(nested));
-            }
-          });
+      map.forEach((key, store) -> {
+        if (store instanceof DotMap<?, ?> nested) {
+          check(strings(nested));
+        }
+      });
     }
 
     @SuppressWarnings("unchecked") // All keys here are strings.

@@ -80,14 +80,13 @@ class ContextRangesTest {
       CausalContext context = random(random);
       List<Dot> inRuns = new ArrayList<>();
       Map<ReplicaId, Long> lasts = new HashMap<>();
-      context.forEachRun(
-          (replica, first, last) -> {
-            assertThat(first).isGreaterThan(lasts.getOrDefault(replica, -1L) + 1);
-            lasts.put(replica, last);
-            for (long sequence = first; sequence <= last; sequence++) {
-              inRuns.add(new Dot(replica, sequence));
-            }
-          });
+      context.forEachRun((replica, first, last) -> {
+        assertThat(first).isGreaterThan(lasts.getOrDefault(replica, -1L) + 1);
+        lasts.put(replica, last);
+        for (long sequence = first; sequence <= last; sequence++) {
+          inRuns.add(new Dot(replica, sequence));
+        }
+      });
       assertThat(inRuns).hasSameElementsAs(dots(context)).doesNotHaveDuplicates();
     }
     List<Long> ends = new ArrayList<>();

@@ -130,11 +130,10 @@ class CrdtJsonTest {
 
   @Test
   void aNegativeCountIsRefused() {
-    assertThatThrownBy(
-            () ->
-                JSON.read(
-                    "{\"type\":\"gcounter\",\"version\":1,\"counts\":{\"a\":-1}}",
-                    new TypeReference<GCounter>() {}))
+    assertThatThrownBy(() ->
+            JSON.read(
+                "{\"type\":\"gcounter\",\"version\":1,\"counts\":{\"a\":-1}}",
+                new TypeReference<GCounter>() {}))
         .isExactlyInstanceOf(DecodingException.class)
         .hasMessageContaining("a count must be positive");
   }

@@ -60,11 +60,10 @@ class PersistentLongMapTest {
 
     void compare() {
       List<Long> visited = new ArrayList<>();
-      map.forEach(
-          (key, value) -> {
-            visited.add(key);
-            assertThat(value).isEqualTo(model.get(key));
-          });
+      map.forEach((key, value) -> {
+        visited.add(key);
+        assertThat(value).isEqualTo(model.get(key));
+      });
       assertThat(visited).containsExactlyElementsOf(model.keySet());
       PersistentLongMap<Integer> afresh = bulk(model);
       assertThat(map).isEqualTo(afresh).hasSameHashCodeAs(model).hasToString(model.toString());

@@ -98,11 +98,10 @@ class PersistentMapTest {
   private static void differences(Pair first, Pair second) {
     Set<Key> keys = new HashSet<>(first.model.keySet());
     keys.addAll(second.model.keySet());
-    keys.removeIf(
-        k -> {
-          Integer value = first.model.get(k);
-          return value != null && value.equals(second.model.get(k));
-        });
+    keys.removeIf(k -> {
+      Integer value = first.model.get(k);
+      return value != null && value.equals(second.model.get(k));
+    });
     Set<Key> seen = new HashSet<>();
     first.map.forEachDifference(
         second.map,

@@ -28,13 +28,12 @@ class SequenceOracleTest {
   @Test
   void theSuiteTellsFugueMaxFromFugue() {
     // The two differ in few histories.
-    assertThatThrownBy(
-            () ->
-                Oracle.agrees(
-                    Property.FULL_CASES,
-                    Edits.crowdedText(),
-                    Text::toString,
-                    new FugueMaxSpecification(true, false)))
+    assertThatThrownBy(() ->
+            Oracle.agrees(
+                Property.FULL_CASES,
+                Edits.crowdedText(),
+                Text::toString,
+                new FugueMaxSpecification(true, false)))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("differs from its specification");
   }

@@ -78,31 +78,29 @@ public final class Trace {
   // A parser of just this JSON: no library is at hand here.
 
   private void parse() {
-    object(
-        key -> {
-          switch (key) {
-            case "startContent" -> startContent = string();
-            case "endContent" -> endContent = string();
-            case "numAgents" -> agents = number();
-            case "txns" -> array(this::transaction);
-            default -> skip();
-          }
-        });
+    object(key -> {
+      switch (key) {
+        case "startContent" -> startContent = string();
+        case "endContent" -> endContent = string();
+        case "numAgents" -> agents = number();
+        case "txns" -> array(this::transaction);
+        default -> skip();
+      }
+    });
   }
 
   private void transaction() {
     int[] agent = new int[1];
     List<Integer> parents = new ArrayList<>(1);
     List<Patch> patches = new ArrayList<>(1);
-    object(
-        key -> {
-          switch (key) {
-            case "agent" -> agent[0] = number();
-            case "parents" -> array(() -> parents.add(number()));
-            case "patches" -> array(() -> patches.add(patch()));
-            default -> skip();
-          }
-        });
+    object(key -> {
+      switch (key) {
+        case "agent" -> agent[0] = number();
+        case "parents" -> array(() -> parents.add(number()));
+        case "patches" -> array(() -> patches.add(patch()));
+        default -> skip();
+      }
+    });
     transactions.add(new Transaction(agent[0], parents, patches));
   }
 

@@ -1,18 +1,18 @@
 package dev.converge.examples.edgefleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.internal.core.DeviceState;
-import dev.converge.edge.client.internal.core.DeviceSync;
-import dev.converge.edge.client.internal.core.Effect;
 import dev.converge.edge.client.core.EntityName;
-import dev.converge.edge.client.internal.core.Input;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.core.Status;
+import dev.converge.edge.client.internal.core.DeviceState;
+import dev.converge.edge.client.internal.core.DeviceSync;
+import dev.converge.edge.client.internal.core.Effect;
+import dev.converge.edge.client.internal.core.Input;
+import dev.converge.edge.client.internal.store.MemoryStore;
 import dev.converge.edge.client.internal.value.DeviceIdentity;
 import dev.converge.edge.client.internal.value.Moment;
-import dev.converge.edge.client.internal.store.MemoryStore;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.EntityState;
 import java.net.URI;

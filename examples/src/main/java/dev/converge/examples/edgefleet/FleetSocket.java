@@ -3,9 +3,9 @@ package dev.converge.examples.edgefleet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.edge.client.internal.core.Input;
+import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.Compression;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.Limits;
 import java.io.ByteArrayOutputStream;
@@ -40,23 +40,21 @@ final class FleetSocket implements WebSocket.Listener {
     opened =
         http.newWebSocketBuilder().subprotocols(Capabilities.SUBPROTOCOL).buildAsync(address, this);
     sent =
-        opened.whenComplete(
-            (socket, error) ->
-                device.accept(
-                    error == null
-                        ? new Input.Opened(link)
-                        : new Input.Lost(link, String.valueOf(error.getMessage()), 0)));
+        opened.whenComplete((socket, error) ->
+            device.accept(
+                error == null
+                    ? new Input.Opened(link)
+                    : new Input.Lost(link, String.valueOf(error.getMessage()), 0)));
   }
 
   void send(Frame frame) {
     byte[] bytes = Compression.pack(FrameCodec.write(List.of(frame)));
     tally.bytesUp.addAndGet(framed(bytes.length) + MASK);
     sent =
-        sent.thenCompose(
-            socket ->
-                Compression.isPacked(bytes)
-                    ? socket.sendBinary(ByteBuffer.wrap(bytes), true)
-                    : socket.sendText(new String(bytes, UTF_8), true));
+        sent.thenCompose(socket ->
+            Compression.isPacked(bytes)
+                ? socket.sendBinary(ByteBuffer.wrap(bytes), true)
+                : socket.sendText(new String(bytes, UTF_8), true));
   }
 
   /** Returns the payload size plus the WebSocket frame header (RFC 6455, section 5.2). */

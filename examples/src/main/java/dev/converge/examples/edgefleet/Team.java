@@ -75,11 +75,10 @@ final class Team {
             .filter(state -> state.path("value").asLong() == deliveries)
             .isPresent()
         && positions.entrySet().stream()
-            .allMatch(
-                last ->
-                    van.confirmed(last.getKey())
-                        .filter(state -> state.path("fields").equals(last.getValue()))
-                        .isPresent());
+            .allMatch(last ->
+                van.confirmed(last.getKey())
+                    .filter(state -> state.path("fields").equals(last.getValue()))
+                    .isPresent());
   }
 
   void disconnect() {

@@ -126,14 +126,13 @@ public final class EdgeNotes implements ExampleMain {
 
     private List<String> nodes() {
       return cluster.clients().stream()
-          .map(
-              node ->
-                  node.entities(TYPE)
-                      .get(ID)
-                      .thenApply(entity -> shown(entity.state()))
-                      .exceptionally(error -> "no response")
-                      .toCompletableFuture()
-                      .join())
+          .map(node ->
+              node.entities(TYPE)
+                  .get(ID)
+                  .thenApply(entity -> shown(entity.state()))
+                  .exceptionally(error -> "no response")
+                  .toCompletableFuture()
+                  .join())
           .toList();
     }
 

@@ -59,9 +59,8 @@ record FeedCopier(Broker broker, ConvergeClient cluster, PrintWriter out) {
     return topic
         .receive(RETAINED_WITHIN)
         .filter(event -> event.has("cursor"))
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "the broker has no retained event to resume from; set --from to start, end or a cursor"));
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "the broker has no retained event to resume from; set --from to start, end or a cursor"));
   }
 }

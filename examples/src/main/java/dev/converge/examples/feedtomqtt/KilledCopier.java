@@ -59,10 +59,9 @@ record KilledCopier(String broker, URI url, ConvergeClient node, PrintWriter out
     }
     long same =
         IntStream.range(0, total)
-            .filter(
-                i ->
-                    received.get(i).path("number").asInt() == i + 1
-                        && name(received.get(i)).equals(name(feed.path(i))))
+            .filter(i ->
+                received.get(i).path("number").asInt() == i + 1
+                    && name(received.get(i)).equals(name(feed.path(i))))
             .count();
     out.println("Last event: " + received.get(total - 1));
     out.println(same + " of " + total + " events were delivered exactly once, in feed order.");

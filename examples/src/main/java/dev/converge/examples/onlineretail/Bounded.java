@@ -27,13 +27,12 @@ final class Bounded {
         break;
       }
       task.apply(item)
-          .whenComplete(
-              (done, e) -> {
-                if (e != null) {
-                  failure.compareAndSet(null, e);
-                }
-                free.release();
-              });
+          .whenComplete((done, e) -> {
+            if (e != null) {
+              failure.compareAndSet(null, e);
+            }
+            free.release();
+          });
     }
     free.acquire(most);
     Throwable first = failure.get();

@@ -47,11 +47,10 @@ final class Desk {
     ActorRef<Topic.Command<String>> numbers =
         system.systemActorOf(Topic.create(String.class, "numbers"), "numbers", Props.empty());
     Behavior<String> ear =
-        Behaviors.receiveMessage(
-            number -> {
-              heard.add(number);
-              return Behaviors.same();
-            });
+        Behaviors.receiveMessage(number -> {
+          heard.add(number);
+          return Behaviors.same();
+        });
     numbers.tell(Topic.subscribe(system.systemActorOf(ear, "ear", Props.empty())));
     ClusterSingleton.get(system).init(SingletonActor.of(clerk(incoming, numbers), "clerk"));
   }
@@ -59,15 +58,13 @@ final class Desk {
   /** Returns the behavior of the cluster singleton, which fails over if its node stops. */
   private Behavior<String> clerk(
       ActorRef<Topic.Command<String>> incoming, ActorRef<Topic.Command<String>> numbers) {
-    return Behaviors.setup(
-        context -> {
-          incoming.tell(Topic.subscribe(context.getSelf()));
-          return Behaviors.receiveMessage(
-              order -> {
-                number(order, numbers);
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.setup(context -> {
+      incoming.tell(Topic.subscribe(context.getSelf()));
+      return Behaviors.receiveMessage(order -> {
+        number(order, numbers);
+        return Behaviors.same();
+      });
+    });
   }
 
   /**
@@ -79,16 +76,14 @@ final class Desk {
     var unused =
         ledger
             .get(ReadLevel.majority(), null)
-            .thenCompose(
-                seen ->
-                    ledger.run(
-                        new Ledger.Numbered(order),
-                        RunOptions.DEFAULT.withLevel(WriteLevel.majority())))
-            .thenAccept(
-                answer -> {
-                  int number = answer.state().indexOf(order) + 1;
-                  numbers.tell(Topic.publish(order + " is number " + number));
-                });
+            .thenCompose(seen ->
+                ledger.run(
+                    new Ledger.Numbered(order),
+                    RunOptions.DEFAULT.withLevel(WriteLevel.majority())))
+            .thenAccept(answer -> {
+              int number = answer.state().indexOf(order) + 1;
+              numbers.tell(Topic.publish(order + " is number " + number));
+            });
   }
 
   /** Submits an order. Actor messages are delivered at most once, so the caller must retry. */

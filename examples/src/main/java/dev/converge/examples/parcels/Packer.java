@@ -116,14 +116,13 @@ final class Packer extends EventSourcedBehavior<Packer.Command, Parcels, Parcels
     }
     Parcels more = new Parcels(got.page().next().text(), carts);
     return (more.cursor().equals(parcels.cursor()) ? Effect().none() : Effect().persist(more))
-        .thenRun(
-            (Parcels after) -> {
-              if (got.page().atEnd()) {
-                context.pipeToSelf(got.moved(), (done, error) -> Next.PAGE);
-              } else {
-                ask(after);
-              }
-            });
+        .thenRun((Parcels after) -> {
+          if (got.page().atEnd()) {
+            context.pipeToSelf(got.moved(), (done, error) -> Next.PAGE);
+          } else {
+            ask(after);
+          }
+        });
   }
 
   private static boolean isCheckout(FinalEvent<?> event) {

@@ -57,11 +57,9 @@ final class CartActor {
   }
 
   static Behavior<Command> create(String id) {
-    return Behaviors.setup(
-        context ->
-            DistributedData.<Command, ORSet<String>>withReplicatorMessageAdapter(
-                adapter ->
-                    Behaviors.receiveMessage(new CartActor(context, adapter, id)::onCommand)));
+    return Behaviors.setup(context ->
+        DistributedData.<Command, ORSet<String>>withReplicatorMessageAdapter(
+            adapter -> Behaviors.receiveMessage(new CartActor(context, adapter, id)::onCommand)));
   }
 
   private Behavior<Command> onCommand(Command command) {

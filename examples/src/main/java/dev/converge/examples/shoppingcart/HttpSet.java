@@ -69,14 +69,13 @@ final class HttpSet implements SharedSet {
   /** Fault injection is for tests and demos, so the client has no typed method for it. */
   private void fault(String method, String path, @Nullable JsonNode body) {
     node.send(method, path, body, BodyHandlers.ofString())
-        .thenAccept(
-            response -> {
-              if (response.statusCode() / 100 != 2) {
-                throw new IllegalStateException(
-                    "%s %s: %s %s"
-                        .formatted(method, response.uri(), response.statusCode(), response.body()));
-              }
-            })
+        .thenAccept(response -> {
+          if (response.statusCode() / 100 != 2) {
+            throw new IllegalStateException(
+                "%s %s: %s %s"
+                    .formatted(method, response.uri(), response.statusCode(), response.body()));
+          }
+        })
         .toCompletableFuture()
         .join();
   }

@@ -46,11 +46,9 @@ final class StockCartActor {
   }
 
   static Behavior<Command> create(String id) {
-    return Behaviors.setup(
-        context ->
-            DistributedData.<Command, ORSet<String>>withReplicatorMessageAdapter(
-                adapter ->
-                    Behaviors.receiveMessage(new StockCartActor(context, adapter, id)::onCommand)));
+    return Behaviors.setup(context ->
+        DistributedData.<Command, ORSet<String>>withReplicatorMessageAdapter(adapter ->
+            Behaviors.receiveMessage(new StockCartActor(context, adapter, id)::onCommand)));
   }
 
   private Behavior<Command> onCommand(Command command) {

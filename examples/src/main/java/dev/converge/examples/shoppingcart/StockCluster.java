@@ -75,14 +75,13 @@ final class StockCluster implements AutoCloseable {
   /** Starts a cart actor for the key on each member. */
   Stream<SharedSet> sets(String key) {
     return NAMES.stream()
-        .map(
-            name ->
-                new ActorSet(
-                    name,
-                    member(name),
-                    StockCartActor.create(key),
-                    others -> others.forEach(other -> block(name, other, true)),
-                    () -> NAMES.forEach(other -> block(name, other, false))));
+        .map(name ->
+            new ActorSet(
+                name,
+                member(name),
+                StockCartActor.create(key),
+                others -> others.forEach(other -> block(name, other, true)),
+                () -> NAMES.forEach(other -> block(name, other, false))));
   }
 
   /** Sends Artery the command behind the Multi-Node TestKit's blackhole and passThrough. */

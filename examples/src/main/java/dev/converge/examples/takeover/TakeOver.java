@@ -86,10 +86,9 @@ public final class TakeOver implements ExampleMain {
 
   private static void sell(String url, PrintWriter out) throws SQLException, IOException {
     try (OldShop shop = new OldShop(url)) {
-      SALES.forEach(
-          (cart, events) ->
-              events.forEach(
-                  event -> say(out, "   " + cart + ": " + event + " " + shop.take(cart, event))));
+      SALES.forEach((cart, events) ->
+          events.forEach(
+              event -> say(out, "   " + cart + ": " + event + " " + shop.take(cart, event))));
     }
   }
 

@@ -68,11 +68,10 @@ public final class Tills implements ExampleMain {
         .filter(path -> Files.exists(path.resolve(HUB)))
         .filter(path -> Files.isDirectory(path.resolve("node_modules/ws")))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new StartupException(
-                    "The hub needs Node.js 26 or later and its packages. Run 'npm ci' in the root"
-                        + " of the repository, and start the example there."));
+        .orElseThrow(() ->
+            new StartupException(
+                "The hub needs Node.js 26 or later and its packages. Run 'npm ci' in the root"
+                    + " of the repository, and start the example there."));
   }
 
   private LoadedConfig config() throws InvalidConfigException {

@@ -173,11 +173,10 @@ class EntityActorsTest {
     assertThat(probe.receiveSeveralMessages(4_096, LIMIT).stream().map(StatusReply::getValue))
         .isEqualTo(LongStream.rangeClosed(1, 4_096).boxed().toList());
     assertThat(probe.receiveSeveralMessages(5_000, LIMIT))
-        .allSatisfy(
-            reply ->
-                assertThat(reply.getError())
-                    .isInstanceOf(EntityUnavailableException.class)
-                    .hasMessageContaining("too many"));
+        .allSatisfy(reply ->
+            assertThat(reply.getError())
+                .isInstanceOf(EntityUnavailableException.class)
+                .hasMessageContaining("too many"));
     assertThat(total(0, "busy")).isEqualTo(4_096);
   }
 

@@ -116,13 +116,12 @@ final class Meter extends ReplicatedEventSourcedBehavior<Meter.Command, Meter.Ev
     }
     return Effect()
         .persist(new Added(add.by()))
-        .thenRun(
-            state -> {
-              note("added " + add.by());
-              if (add.by() == 99) {
-                throw new IOException("a side effect fails on purpose");
-              }
-            })
+        .thenRun(state -> {
+          note("added " + add.by());
+          if (add.by() == 99) {
+            throw new IOException("a side effect fails on purpose");
+          }
+        })
         .thenReply(add.replyTo(), state -> StatusReply.success(state.total()));
   }
 

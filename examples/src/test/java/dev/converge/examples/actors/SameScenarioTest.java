@@ -82,10 +82,9 @@ class SameScenarioTest {
   private static List<ActorRef<AuctionProtocol.Command>> auctions(String on, String id) {
     return on.equals("converge")
         ? spawn(entities -> Auction.create(id, entities))
-        : stock.spawn(
-            self ->
-                dev.converge.examples.actors.pekko.Auction.create(
-                    id, self, Set.copyOf(StockReplicas.IDS)));
+        : stock.spawn(self ->
+            dev.converge.examples.actors.pekko.Auction.create(
+                id, self, Set.copyOf(StockReplicas.IDS)));
   }
 
   private static List<ActorRef<CartProtocol.Command>> carts(String on, String id) {
@@ -93,10 +92,9 @@ class SameScenarioTest {
         ? converge.nodes.nodes().stream()
             .map(node -> node.system().systemActorOf(Cart.create(id), "cart-" + id, Props.empty()))
             .toList()
-        : stock.spawn(
-            self ->
-                dev.converge.examples.actors.pekko.Cart.create(
-                    id, self, Set.copyOf(StockReplicas.IDS)));
+        : stock.spawn(self ->
+            dev.converge.examples.actors.pekko.Cart.create(
+                id, self, Set.copyOf(StockReplicas.IDS)));
   }
 
   private static <C, R> R ask(ActorRef<C> actor, Function<ActorRef<R>, C> command) {

@@ -57,13 +57,12 @@ public final class StockReplicas {
     this.kit = kit;
     ActorRef<PublishedEvent> link =
         kit.spawn(
-            Behaviors.receiveMessage(
-                event -> {
-                  if (event.getReplicatedMetaData().isPresent()) {
-                    append(event);
-                  }
-                  return Behaviors.same();
-                }));
+            Behaviors.receiveMessage(event -> {
+              if (event.getReplicatedMetaData().isPresent()) {
+                append(event);
+              }
+              return Behaviors.same();
+            }));
     kit.system()
         .classicSystem()
         .eventStream()

@@ -271,31 +271,29 @@ class StoreActorsTest {
     Key<CausalPNCounter> counter = Keys.pnCounter("adapted");
     Key<ORSet<Element>> set = Keys.orSet("adapted-set");
     cluster.kit.spawn(
-        Behaviors.<String>setup(
-            context -> {
-              var counters =
-                  new ReplicatorMessageAdapter<String, CausalPNCounter>(context, replicator, LIMIT);
-              var sets =
-                  new ReplicatorMessageAdapter<String, ORSet<Element>>(context, replicator, LIMIT);
-              counters.subscribe(counter, change -> "counter " + change.key().name());
-              sets.subscribe(set, change -> "set " + change.key().name());
-              counters.askUpdate(
-                  to -> new Update<>(counter, Replicator.writeLocal(), to, ADD_ONE),
-                  response -> "updated");
-              sets.askUpdate(
-                  to ->
-                      new Update<>(
-                          set,
-                          Replicator.writeLocal(),
-                          to,
-                          (value, writer) -> value.add(writer.replica(), Element.of(1))),
-                  response -> "added");
-              return Behaviors.receiveMessage(
-                  message -> {
-                    seen.ref().tell(message);
-                    return Behaviors.same();
-                  });
-            }));
+        Behaviors.<String>setup(context -> {
+          var counters =
+              new ReplicatorMessageAdapter<String, CausalPNCounter>(context, replicator, LIMIT);
+          var sets =
+              new ReplicatorMessageAdapter<String, ORSet<Element>>(context, replicator, LIMIT);
+          counters.subscribe(counter, change -> "counter " + change.key().name());
+          sets.subscribe(set, change -> "set " + change.key().name());
+          counters.askUpdate(
+              to -> new Update<>(counter, Replicator.writeLocal(), to, ADD_ONE),
+              response -> "updated");
+          sets.askUpdate(
+              to ->
+                  new Update<>(
+                      set,
+                      Replicator.writeLocal(),
+                      to,
+                      (value, writer) -> value.add(writer.replica(), Element.of(1))),
+              response -> "added");
+          return Behaviors.receiveMessage(message -> {
+            seen.ref().tell(message);
+            return Behaviors.same();
+          });
+        }));
 
     Set<String> messages = new HashSet<>();
     while (messages.size() < 4) {
@@ -346,12 +344,11 @@ class StoreActorsTest {
   void aSubscriptionIsRenewedAfterAnOutageAndEndsWithItsSubscriberOrTheReplicator() {
     TestProbe<Watch> opened = cluster.kit.createTestProbe();
     ActorRef<Replicator.Command> replicator =
-        replicatorOf(
-            () -> {
-              Watch watch = new Watch();
-              opened.ref().tell(watch);
-              return watch;
-            });
+        replicatorOf(() -> {
+          Watch watch = new Watch();
+          opened.ref().tell(watch);
+          return watch;
+        });
     Key<CausalPNCounter> key = Keys.pnCounter("any");
     TestProbe<SubscribeResponse<CausalPNCounter>> subscriber = cluster.kit.createTestProbe();
 

@@ -62,11 +62,10 @@ class EntityTypesPageTest {
   void theHandlerAcceptsEveryEventInEveryState() {
     EntityLaws.of(GUARDED)
         .histories(50)
-        .events(
-            random -> {
-              String holder = random.nextBoolean() ? "ada" : "bob";
-              return random.nextBoolean() ? new Booked("7", holder) : new Released("7", holder);
-            })
+        .events(random -> {
+          String holder = random.nextBoolean() ? "ada" : "bob";
+          return random.nextBoolean() ? new Booked("7", holder) : new Released("7", holder);
+        })
         .check();
   }
 }

@@ -84,13 +84,12 @@ class TimersAndHooksTest {
   private CompletionStage<?> reserve(Hold hold, ReactionContext<Seats.State> at) {
     return at.run(STOCK, "program", new Take(1))
         .<Object>thenApply(left -> left)
-        .exceptionallyCompose(
-            error -> {
-              Throwable cause = error instanceof CompletionException ? error.getCause() : error;
-              return cause instanceof CommandRefusedException refused
-                  ? send(at.key(), hold.seat() + ": " + refused.getMessage()).thenApply(sent -> 0)
-                  : CompletableFuture.failedFuture(cause);
-            });
+        .exceptionallyCompose(error -> {
+          Throwable cause = error instanceof CompletionException ? error.getCause() : error;
+          return cause instanceof CommandRefusedException refused
+              ? send(at.key(), hold.seat() + ": " + refused.getMessage()).thenApply(sent -> 0)
+              : CompletableFuture.failedFuture(cause);
+        });
   }
 
   @Test

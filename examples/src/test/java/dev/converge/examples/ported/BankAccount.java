@@ -86,11 +86,8 @@ public final class BankAccount
                 confirm(close, List.of(new Booked(-account.balance()), new Settled())));
     cases
         .forAnyState()
-        .onAnyCommand(
-            (account, any) ->
-                Effect()
-                    .unhandled()
-                    .thenReply(any.replyTo(), it -> StatusReply.error("it is " + it)));
+        .onAnyCommand((account, any) ->
+            Effect().unhandled().thenReply(any.replyTo(), it -> StatusReply.error("it is " + it)));
     return cases.build();
   }
 

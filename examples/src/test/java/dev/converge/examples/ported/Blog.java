@@ -69,11 +69,10 @@ public final class Blog
   public static void run(Stage stage) {
     var a = stage.spawn(0, Blog::create);
     var b = stage.spawn(1, Blog::create);
-    stage.partitioned(
-        () -> {
-          stage.ask(a, new Edit("one", 50, stage.out()));
-          stage.ask(b, new Edit("two", 50, stage.out()));
-        });
+    stage.partitioned(() -> {
+      stage.ask(a, new Edit("one", 50, stage.out()));
+      stage.ask(b, new Edit("two", 50, stage.out()));
+    });
     stage.awaitReply(b, new Read(stage.out()), "one");
     stage.ask(b, new Edit("three", 7, stage.out()));
     stage.awaitReply(a, new Read(stage.out()), "three");

@@ -97,14 +97,13 @@ public final class CountedCart
     var a = stage.spawn(0, CountedCart::create);
     var b = stage.spawn(1, CountedCart::create);
     Show show = new Show(stage.out());
-    stage.partitioned(
-        () -> {
-          a.tell(new Change("tea", 12));
-          a.tell(new Change("tea", -2));
-          stage.ask(a, show);
-          b.tell(new Change("tea", 5));
-          stage.ask(b, show);
-        });
+    stage.partitioned(() -> {
+      a.tell(new Change("tea", 12));
+      a.tell(new Change("tea", -2));
+      stage.ask(a, show);
+      b.tell(new Change("tea", 5));
+      stage.ask(b, show);
+    });
     stage.awaitReply(a, show, "{tea=15}");
     stage.awaitReply(b, show, "{tea=15}");
   }

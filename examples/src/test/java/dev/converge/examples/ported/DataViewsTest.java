@@ -163,15 +163,14 @@ class DataViewsTest {
     Words longKey = Words.of("x".repeat(2_000));
     update(0, rooms, ORMultiMap.create(), it -> it.put(node, 1L, Set.of("ada")));
     read(2, rooms);
-    withoutThirdNode(
-        () -> {
-          update(0, latest, LWWMap.create(), it -> it.put(node, Words.of("a", "b"), 1));
-          update(0, rooms, ORMultiMap.create(), it -> it.remove(node, 1L));
-          update(2, rooms, ORMultiMap.create(), it -> it.addBinding(node, 1L, "bob"));
-          update(0, counts, PNCounterMap.create(), it -> it.increment(node, longKey, 2));
-          update(2, counts, PNCounterMap.create(), it -> it.decrement(node, longKey, 5));
-          update(2, latest, LWWMap.create(), it -> it.put(node, Words.of("b", "a"), 2));
-        });
+    withoutThirdNode(() -> {
+      update(0, latest, LWWMap.create(), it -> it.put(node, Words.of("a", "b"), 1));
+      update(0, rooms, ORMultiMap.create(), it -> it.remove(node, 1L));
+      update(2, rooms, ORMultiMap.create(), it -> it.addBinding(node, 1L, "bob"));
+      update(0, counts, PNCounterMap.create(), it -> it.increment(node, longKey, 2));
+      update(2, counts, PNCounterMap.create(), it -> it.decrement(node, longKey, 5));
+      update(2, latest, LWWMap.create(), it -> it.put(node, Words.of("b", "a"), 2));
+    });
     for (int at = 0; at < 3; at++) {
       assertThat(read(at, rooms).getEntries()).isEqualTo(Map.of(1L, Set.of("bob")));
       assertThat(read(at, counts).getValue(longKey)).isEqualTo(-3);
@@ -193,18 +192,17 @@ class DataViewsTest {
                     level,
                     probe.ref().narrow(),
                     it -> it.increment(node, 1)));
-    withoutThirdNode(
-        () -> {
-          write.accept(new WriteTo(2, LIMIT));
-          probe.expectMessage(new UpdateSuccess<>(key));
-          write.accept(new WriteMajority(Duration.ofMillis(500), 3));
-          probe.expectMessage(new UpdateTimeout<>(key));
-          tell(0, new Get<>(key, new ReadFrom(3, Duration.ofMillis(500)), probe.ref().narrow()));
-          probe.expectMessage(new GetFailure<>(key));
-          write.accept(new WriteAll(LIMIT));
-          tell(0, new Get<>(key, Replicator.readLocal(), probe.ref().narrow()));
-          probe.expectMessage(new GetSuccess<>(key, GCounter.create().increment(node, 3)));
-        });
+    withoutThirdNode(() -> {
+      write.accept(new WriteTo(2, LIMIT));
+      probe.expectMessage(new UpdateSuccess<>(key));
+      write.accept(new WriteMajority(Duration.ofMillis(500), 3));
+      probe.expectMessage(new UpdateTimeout<>(key));
+      tell(0, new Get<>(key, new ReadFrom(3, Duration.ofMillis(500)), probe.ref().narrow()));
+      probe.expectMessage(new GetFailure<>(key));
+      write.accept(new WriteAll(LIMIT));
+      tell(0, new Get<>(key, Replicator.readLocal(), probe.ref().narrow()));
+      probe.expectMessage(new GetSuccess<>(key, GCounter.create().increment(node, 3)));
+    });
     probe.expectMessage(new UpdateSuccess<>(key));
   }
 
@@ -256,26 +254,24 @@ class DataViewsTest {
     TestProbe<Integer> probe = kits.get(0).createTestProbe();
     kits.get(0)
         .spawn(
-            DistributedData.<Integer, Flag>withReplicatorMessageAdapter(
-                adapter -> {
-                  IntStream.range(0, 100)
-                      .forEach(
-                          i -> {
-                            adapter.askUpdate(
-                                replyTo ->
-                                    new Update<>(
-                                        written,
-                                        Flag.create(),
-                                        Replicator.writeLocal(),
-                                        replyTo,
-                                        Flag::switchOn),
-                                response -> 2 * i);
-                            adapter.askGet(
-                                replyTo -> new Get<>(absent, Replicator.readLocal(), replyTo),
-                                response -> 2 * i + 1);
-                          });
-                  return Behaviors.monitor(Integer.class, probe.ref(), Behaviors.ignore());
-                }));
+            DistributedData.<Integer, Flag>withReplicatorMessageAdapter(adapter -> {
+              IntStream.range(0, 100)
+                  .forEach(i -> {
+                    adapter.askUpdate(
+                        replyTo ->
+                            new Update<>(
+                                written,
+                                Flag.create(),
+                                Replicator.writeLocal(),
+                                replyTo,
+                                Flag::switchOn),
+                        response -> 2 * i);
+                    adapter.askGet(
+                        replyTo -> new Get<>(absent, Replicator.readLocal(), replyTo),
+                        response -> 2 * i + 1);
+                  });
+              return Behaviors.monitor(Integer.class, probe.ref(), Behaviors.ignore());
+            }));
     assertThat(probe.receiveSeveralMessages(200)).isSorted();
   }
 
@@ -371,11 +367,10 @@ class DataViewsTest {
     Key<LWWMap<String, String>> key = LWWMapKey.create("put");
     LWWMap<String, String> empty = LWWMap.create();
     var older = empty.put(node, "k", "older");
-    withoutThirdNode(
-        () -> {
-          update(0, key, empty, it -> it.put(node, "k", "newer"));
-          update(2, key, empty, it -> older);
-        });
+    withoutThirdNode(() -> {
+      update(0, key, empty, it -> it.put(node, "k", "newer"));
+      update(2, key, empty, it -> older);
+    });
     assertThat(read(1, key).getEntries()).isEqualTo(Map.of("k", "newer"));
   }
 
@@ -444,12 +439,11 @@ class DataViewsTest {
         int operation = random.nextInt(8);
         int n = random.nextInt(4);
         chain =
-            chain.andThen(
-                map ->
-                    operation == 7
-                        ? map.remove(node, outer)
-                        : map.update(
-                            node, outer, ORMap.create(), inner -> changed(inner, operation, n)));
+            chain.andThen(map ->
+                operation == 7
+                    ? map.remove(node, outer)
+                    : map.update(
+                        node, outer, ORMap.create(), inner -> changed(inner, operation, n)));
       }
       update(round % 3, key, ORMap.create(), chain);
       expected = chain.apply(expected);

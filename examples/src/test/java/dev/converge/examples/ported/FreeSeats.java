@@ -35,10 +35,9 @@ public final class FreeSeats implements DataProgram {
   private record Reply(String text) implements Command {}
 
   static Behavior<Command> create(ActorRef<String> client) {
-    return Behaviors.setup(
-        context ->
-            DistributedData.<Command, ORSet<Seat>>withReplicatorMessageAdapter(
-                adapter -> running(context, adapter, client)));
+    return Behaviors.setup(context ->
+        DistributedData.<Command, ORSet<Seat>>withReplicatorMessageAdapter(
+            adapter -> running(context, adapter, client)));
   }
 
   private static Behavior<Command> running(

@@ -50,10 +50,9 @@ public final class GroceryCart implements DataProgram {
   private record Reply(String text) implements Command {}
 
   static Behavior<Command> create(ActorRef<String> client) {
-    return Behaviors.setup(
-        context ->
-            DistributedData.<Command, LWWMap<String, Line>>withReplicatorMessageAdapter(
-                adapter -> running(context, adapter, client)));
+    return Behaviors.setup(context ->
+        DistributedData.<Command, LWWMap<String, Line>>withReplicatorMessageAdapter(
+            adapter -> running(context, adapter, client)));
   }
 
   private static Behavior<Command> running(

@@ -80,11 +80,10 @@ public final class Likes
             () ->
                 Effect()
                     .persist(new Liked(1))
-                    .thenRun(
-                        likes -> {
-                          context.getLog().debug("liked");
-                          out.tell(++sinceStart + " of " + likes);
-                        }))
+                    .thenRun(likes -> {
+                      context.getLog().debug("liked");
+                      out.tell(++sinceStart + " of " + likes);
+                    }))
         .onCommand(
             Stumble.class,
             () -> {

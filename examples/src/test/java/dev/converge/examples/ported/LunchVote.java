@@ -53,11 +53,10 @@ public final class LunchVote implements DataProgram {
     SelfUniqueAddress node = DistributedData.get(kit.system()).selfUniqueAddress();
     ActorRef<Object> client =
         kit.spawn(
-            Behaviors.receiveMessage(
-                response -> {
-                  replies.ref().tell(describe(response));
-                  return Behaviors.same();
-                }));
+            Behaviors.receiveMessage(response -> {
+              replies.ref().tell(describe(response));
+              return Behaviors.same();
+            }));
     WriteConsistency all = new WriteAll(Duration.ofSeconds(30));
     dialog.ask(new Update<>(OPEN, Flag.create(), all, client.narrow(), flag -> flag));
     dialog.ask(new Get<>(OPEN, Replicator.readLocal(), client.narrow()));

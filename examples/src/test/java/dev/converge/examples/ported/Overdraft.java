@@ -47,22 +47,20 @@ public final class Overdraft
   public EventHandler<Ledger, Withdrawn> eventHandler() {
     return newEventHandlerBuilder()
         .forAnyState()
-        .onAnyEvent(
-            (ledger, it) -> {
-              Map<String, Integer> taken = new TreeMap<>(ledger.taken());
-              taken.merge(getReplicationContext().origin().id(), it.amount(), Integer::sum);
-              return new Ledger(taken, ledger.raced() || getReplicationContext().concurrent());
-            });
+        .onAnyEvent((ledger, it) -> {
+          Map<String, Integer> taken = new TreeMap<>(ledger.taken());
+          taken.merge(getReplicationContext().origin().id(), it.amount(), Integer::sum);
+          return new Ledger(taken, ledger.raced() || getReplicationContext().concurrent());
+        });
   }
 
   public static void run(Stage stage) {
     var a = stage.spawn(0, Overdraft::create);
     var b = stage.spawn(1, Overdraft::create);
-    stage.partitioned(
-        () -> {
-          stage.ask(a, new Withdraw(60, stage.out()));
-          stage.ask(b, new Withdraw(70, stage.out()));
-        });
+    stage.partitioned(() -> {
+      stage.ask(a, new Withdraw(60, stage.out()));
+      stage.ask(b, new Withdraw(70, stage.out()));
+    });
     for (var replica : List.of(a, b)) {
       stage.awaitReply(
           replica,

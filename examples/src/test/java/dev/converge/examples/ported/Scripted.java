@@ -32,10 +32,8 @@ public final class Scripted extends EventSourcedBehavior<Command, Scripted.Done,
   private boolean isOpen;
 
   static Behavior<Command> create(String id) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new Scripted(context, timers, PersistenceId.of(TYPE, id))));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new Scripted(context, timers, PersistenceId.of(TYPE, id))));
   }
 
   private Scripted(

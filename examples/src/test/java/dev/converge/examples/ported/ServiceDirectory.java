@@ -38,11 +38,9 @@ public final class ServiceDirectory implements DataProgram {
   private record Reply(String text) implements Command {}
 
   static Behavior<Command> create(ActorRef<String> client) {
-    return Behaviors.setup(
-        context ->
-            DistributedData
-                .<Command, ORMultiMap<String, ActorRef<String>>>withReplicatorMessageAdapter(
-                    adapter -> running(context, adapter, client)));
+    return Behaviors.setup(context ->
+        DistributedData.<Command, ORMultiMap<String, ActorRef<String>>>withReplicatorMessageAdapter(
+            adapter -> running(context, adapter, client)));
   }
 
   private static Behavior<Command> running(

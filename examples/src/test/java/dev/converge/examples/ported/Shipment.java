@@ -42,11 +42,10 @@ public final class Shipment
     this.context = context;
     this.labeler =
         context.spawnAnonymous(
-            Behaviors.receiveMessage(
-                replyTo -> {
-                  replyTo.tell("L-7");
-                  return Behaviors.same();
-                }));
+            Behaviors.receiveMessage(replyTo -> {
+              replyTo.tell("L-7");
+              return Behaviors.same();
+            }));
     context.watch(labeler);
   }
 

@@ -64,11 +64,10 @@ public final class Stage {
 
   /** Repeats a query until replication has led to a reply, and records that one. */
   public <C> void awaitReply(ActorRef<C> actor, C query, String expected) {
-    probe.awaitAssert(
-        () -> {
-          actor.tell(query);
-          return assertThat(probe.receiveMessage()).hasToString(expected);
-        });
+    probe.awaitAssert(() -> {
+      actor.tell(query);
+      return assertThat(probe.receiveMessage()).hasToString(expected);
+    });
     replies.add(expected);
   }
 

@@ -117,11 +117,10 @@ public final class TimedAuction
   public static void run(Stage stage) {
     var a = stage.spawn(0, TimedAuction::create);
     var b = stage.spawn(1, TimedAuction::create);
-    stage.partitioned(
-        () -> {
-          stage.ask(a, new Offer("ada", 20, stage.out()));
-          stage.ask(b, new Offer("bob", 10, stage.out()));
-        });
+    stage.partitioned(() -> {
+      stage.ask(a, new Offer("ada", 20, stage.out()));
+      stage.ask(b, new Offer("bob", 10, stage.out()));
+    });
     a.tell(new LastCall());
     b.tell(new LastCall());
     stage.awaitReply(

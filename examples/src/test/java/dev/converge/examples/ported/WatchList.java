@@ -68,13 +68,12 @@ public final class WatchList
     a.tell(new Add("Alien"));
     a.tell(new Add("Heat"));
     stage.awaitReply(b, show, "[Alien, Heat]");
-    stage.partitioned(
-        () -> {
-          a.tell(new Add("Heat"));
-          stage.ask(a, show);
-          b.tell(new Clear());
-          stage.ask(b, show);
-        });
+    stage.partitioned(() -> {
+      a.tell(new Add("Heat"));
+      stage.ask(a, show);
+      b.tell(new Clear());
+      stage.ask(b, show);
+    });
     stage.awaitReply(a, show, "[Heat]");
     stage.awaitReply(b, show, "[Heat]");
   }

@@ -37,15 +37,14 @@ class ShardedTallyTest {
                         Entity.of(
                             key,
                             entity ->
-                                Behaviors.setup(
-                                    context -> {
-                                      starts.incrementAndGet();
-                                      entity
-                                          .getShard()
-                                          .tell(new ClusterSharding.Passivate<>(context.getSelf()));
-                                      return ReplicatedEventSourcing.behavior(
-                                          Tally.TYPE, entity.getEntityId());
-                                    })));
+                                Behaviors.setup(context -> {
+                                  starts.incrementAndGet();
+                                  entity
+                                      .getShard()
+                                      .tell(new ClusterSharding.Passivate<>(context.getSelf()));
+                                  return ReplicatedEventSourcing.behavior(
+                                      Tally.TYPE, entity.getEntityId());
+                                })));
                 started.complete(ClusterSharding.get(system));
               });
 

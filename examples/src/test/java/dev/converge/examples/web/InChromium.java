@@ -47,11 +47,10 @@ public final class InChromium {
     String path = System.getenv().getOrDefault("PATH", "");
     return Stream.of(
             "chromium-headless-shell", "chromium", "chromium-browser", "google-chrome", "chrome")
-        .flatMap(
-            name ->
-                Pattern.compile(File.pathSeparator)
-                    .splitAsStream(path)
-                    .map(entry -> Path.of(entry, name)))
+        .flatMap(name ->
+            Pattern.compile(File.pathSeparator)
+                .splitAsStream(path)
+                .map(entry -> Path.of(entry, name)))
         .filter(Files::isExecutable)
         .findFirst();
   }

@@ -1,7 +1,6 @@
 package dev.converge.multinode.internal;
 
 import dev.converge.multinode.MultiNodeTest;
-
 import java.util.Comparator;
 import org.junit.jupiter.api.ClassDescriptor;
 import org.junit.jupiter.api.ClassOrderer;

@@ -1,6 +1,4 @@
-/**
- * The order of test classes.
- */
+/** The order of test classes. */
 @NullMarked
 package dev.converge.multinode.internal;
 

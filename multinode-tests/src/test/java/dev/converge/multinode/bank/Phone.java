@@ -80,15 +80,13 @@ final class Phone implements AutoCloseable {
   }
 
   synchronized void make(Transfer transfer) {
-    client.batch(
-        batch ->
-            transfer
-                .changes()
-                .forEach(
-                    (account, change) ->
-                        batch
-                            .entity("counter", account)
-                            .write(JSON.valueToTree(Transfer.command(change)))));
+    client.batch(batch ->
+        transfer
+            .changes()
+            .forEach((account, change) ->
+                batch
+                    .entity("counter", account)
+                    .write(JSON.valueToTree(Transfer.command(change)))));
   }
 
   /** Returns the number of parts that no gateway has acknowledged. */

@@ -30,10 +30,9 @@ record Transfer(int number, Map<String, Long> changes) {
     return Map.of(
         "commands",
         changes.entrySet().stream()
-            .map(
-                it ->
-                    Map.<String, Object>of(
-                        "type", "counter", "id", it.getKey(), "body", command(it.getValue())))
+            .map(it ->
+                Map.<String, Object>of(
+                    "type", "counter", "id", it.getKey(), "body", command(it.getValue())))
             .toList());
   }
 }

@@ -186,15 +186,14 @@ final class DeviceRun {
   /** Returns the first node's items, retrying since a busy machine may be slow. */
   private JsonNode settled() {
     JsonNode[] items = {MissingNode.getInstance()};
-    await(
-        () -> {
-          try {
-            items[0] = items(1);
-            return true;
-          } catch (UncheckedIOException e) {
-            return false;
-          }
-        });
+    await(() -> {
+      try {
+        items[0] = items(1);
+        return true;
+      } catch (UncheckedIOException e) {
+        return false;
+      }
+    });
     return items[0];
   }
 

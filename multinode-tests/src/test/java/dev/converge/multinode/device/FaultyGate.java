@@ -116,12 +116,11 @@ final class FaultyGate implements Gate {
           HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
               .timeout(LIMIT)
               .method(method, BodyPublishers.ofByteArray(body));
-      headers.forEach(
-          (name, values) -> {
-            if (PASSED.contains(name.toLowerCase(Locale.ROOT))) {
-              values.forEach(value -> request.header(name, value));
-            }
-          });
+      headers.forEach((name, values) -> {
+        if (PASSED.contains(name.toLowerCase(Locale.ROOT))) {
+          values.forEach(value -> request.header(name, value));
+        }
+      });
       try {
         return CLIENT.send(request.build(), BodyHandlers.ofByteArray());
       } catch (IOException e) {
@@ -138,12 +137,11 @@ final class FaultyGate implements Gate {
     answer
         .headers()
         .map()
-        .forEach(
-            (name, values) -> {
-              if (PASSED.contains(name)) {
-                exchange.getResponseHeaders().put(name, List.copyOf(values));
-              }
-            });
+        .forEach((name, values) -> {
+          if (PASSED.contains(name)) {
+            exchange.getResponseHeaders().put(name, List.copyOf(values));
+          }
+        });
     exchange.sendResponseHeaders(
         answer.statusCode(), answer.body().length == 0 ? -1 : answer.body().length);
     exchange.getResponseBody().write(answer.body());

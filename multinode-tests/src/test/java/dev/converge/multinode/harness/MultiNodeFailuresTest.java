@@ -37,23 +37,21 @@ class MultiNodeFailuresTest {
   static final class Failing {
     @Test
     void anAssertionInOneNode(MultiNode nodes) {
-      nodes.runOnAll(
-          node -> {
-            System.out.println("here is " + node.name());
-            assertThat(node.name()).as("the first").isEqualTo("a");
-          });
+      nodes.runOnAll(node -> {
+        System.out.println("here is " + node.name());
+        assertThat(node.name()).as("the first").isEqualTo("a");
+      });
     }
 
     @Test
     void aNodeThatHalts(MultiNode nodes) {
-      nodes.runOnAll(
-          node -> {
-            System.out.println("here is " + node.name());
-            if (node.name().equals("b")) {
-              Runtime.getRuntime().halt(7);
-            }
-            new CountDownLatch(1).await();
-          });
+      nodes.runOnAll(node -> {
+        System.out.println("here is " + node.name());
+        if (node.name().equals("b")) {
+          Runtime.getRuntime().halt(7);
+        }
+        new CountDownLatch(1).await();
+      });
     }
 
     @Test
@@ -64,22 +62,20 @@ class MultiNodeFailuresTest {
 
     @Test
     void aNodeThatHangs(MultiNode nodes) {
-      nodes.runOnAll(
-          node -> {
-            if (node.name().equals("b")) {
-              waitForEver();
-            }
-          });
+      nodes.runOnAll(node -> {
+        if (node.name().equals("b")) {
+          waitForEver();
+        }
+      });
     }
 
     @Test
     void aBarrierThatOneLeavesOut(MultiNode nodes) {
-      nodes.runOnAll(
-          node -> {
-            if (node.name().equals("b")) {
-              node.barrier("only b comes");
-            }
-          });
+      nodes.runOnAll(node -> {
+        if (node.name().equals("b")) {
+          node.barrier("only b comes");
+        }
+      });
     }
 
     private static void waitForEver() throws InterruptedException {

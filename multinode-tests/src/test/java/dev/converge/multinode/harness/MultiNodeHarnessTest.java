@@ -109,15 +109,14 @@ class MultiNodeHarnessTest {
   @Test
   void nobodyPassesABarrierBeforeAllAreThere() {
     String path = nodes.layout().output().toString();
-    nodes.runOnAll(
-        node -> {
-          Files.writeString(Path.of(path, node.name() + " is here"), "");
-          node.barrier("all here");
-          for (String name : node.names()) {
-            assertThat(Path.of(path, name + " is here")).exists();
-          }
-          node.barrier("all have looked");
-        });
+    nodes.runOnAll(node -> {
+      Files.writeString(Path.of(path, node.name() + " is here"), "");
+      node.barrier("all here");
+      for (String name : node.names()) {
+        assertThat(Path.of(path, name + " is here")).exists();
+      }
+      node.barrier("all have looked");
+    });
   }
 
   @Test

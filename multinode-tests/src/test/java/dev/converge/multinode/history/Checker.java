@@ -226,22 +226,21 @@ public final class Checker {
         byKey.get(operation.key()).put(operation.node(), operation);
       }
     }
-    byKey.forEach(
-        (key, reads) -> {
-          Set<String> digests = new HashSet<>();
-          for (String node : nodes) {
-            Operation read = reads.get(node);
-            if (read == null) {
-              found(Kind.UNREAD, key + " at " + node);
-            } else {
-              digests.add(read.value());
-              lost(read);
-            }
-          }
-          if (digests.size() > 1) {
-            found(Kind.DIFFERENT, key + " at " + nodes);
-          }
-        });
+    byKey.forEach((key, reads) -> {
+      Set<String> digests = new HashSet<>();
+      for (String node : nodes) {
+        Operation read = reads.get(node);
+        if (read == null) {
+          found(Kind.UNREAD, key + " at " + node);
+        } else {
+          digests.add(read.value());
+          lost(read);
+        }
+      }
+      if (digests.size() > 1) {
+        found(Kind.DIFFERENT, key + " at " + nodes);
+      }
+    });
   }
 
   private void lost(Operation last) {

@@ -120,12 +120,11 @@ public final class OutageChecker {
         .collect(
             Collectors.groupingBy(
                 FeedEntry::value, Collectors.mapping(FeedEntry::key, Collectors.toSet())))
-        .forEach(
-            (value, keys) -> {
-              if (keys.size() < writesByValue.getOrDefault(value, List.of()).size()) {
-                found(Kind.DIVIDED, "{0} has only {1} of the batch {2}", page, keys, value);
-              }
-            });
+        .forEach((value, keys) -> {
+          if (keys.size() < writesByValue.getOrDefault(value, List.of()).size()) {
+            found(Kind.DIVIDED, "{0} has only {1} of the batch {2}", page, keys, value);
+          }
+        });
   }
 
   private void entity(
@@ -202,15 +201,14 @@ public final class OutageChecker {
         winners.stream()
             .filter(winner -> precedes(shown, winner))
             .findFirst()
-            .ifPresent(
-                winner ->
-                    found(
-                        Kind.UNDONE,
-                        "{0} of {1} overwrote the final {2} of {3}",
-                        shown.value(),
-                        shown,
-                        winner.value(),
-                        winner));
+            .ifPresent(winner ->
+                found(
+                    Kind.UNDONE,
+                    "{0} of {1} overwrote the final {2} of {3}",
+                    shown.value(),
+                    shown,
+                    winner.value(),
+                    winner));
       }
       for (Operation write : writesByValue.getOrDefault(event.value(), List.of())) {
         if (write.isAcknowledged(Action.PUT) && write.level() == Level.FINAL) {

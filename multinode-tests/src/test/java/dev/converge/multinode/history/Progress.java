@@ -31,11 +31,8 @@ public final class Progress {
   public static List<String> stalled(List<Operation> operations, Fault period) {
     List<Operation> within =
         operations.stream()
-            .filter(
-                it ->
-                    it.outcome() == Outcome.OK
-                        && it.from() >= period.from()
-                        && it.to() <= period.to())
+            .filter(it ->
+                it.outcome() == Outcome.OK && it.from() >= period.from() && it.to() <= period.to())
             .toList();
     Set<String> written =
         within.stream()

@@ -48,11 +48,10 @@ class DuplicateNameTest {
 
     for (Pod member : members) {
       patiently(member + " has the alarm")
-          .until(
-              () -> {
-                writeFinal(first);
-                return !member.alarms(ALARM).isEmpty();
-              });
+          .until(() -> {
+            writeFinal(first);
+            return !member.alarms(ALARM).isEmpty();
+          });
       assertThat(member.alarms(ALARM))
           .singleElement()
           .asString()
@@ -60,12 +59,10 @@ class DuplicateNameTest {
     }
     patiently("the second process knows")
         .ignoreExceptions()
-        .untilAsserted(
-            () -> {
-              assertThat(second.get("/health/ready").body().path("cause").asText())
-                  .isEqualTo(CAUSE);
-              assertThat(second.log()).contains("a replica named converge-2 is still running");
-            });
+        .untilAsserted(() -> {
+          assertThat(second.get("/health/ready").body().path("cause").asText()).isEqualTo(CAUSE);
+          assertThat(second.log()).contains("a replica named converge-2 is still running");
+        });
     assertThat(second.alarms(CAUSE))
         .singleElement()
         .asString()

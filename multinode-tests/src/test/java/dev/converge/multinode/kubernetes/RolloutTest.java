@@ -63,29 +63,27 @@ class RolloutTest {
 
   @Test
   void threeRolloutsWithChangingAddressesAndStaleNamesAreUneventful() throws Throwable {
-    isUneventful(
-        () -> {
-          set.rollOut(3, false, LATE);
-          set.rollOut(3, true, LATE);
-          set.rollOut(3, false, NEVER);
-        });
+    isUneventful(() -> {
+      set.rollOut(3, false, LATE);
+      set.rollOut(3, true, LATE);
+      set.rollOut(3, false, NEVER);
+    });
   }
 
   /** Follows docs/install.md. Each change of the peers replaces the pods that have the old list. */
   @Test
   void scalingFromThreeToFiveAndBackIsUneventful() throws Throwable {
-    isUneventful(
-        () -> {
-          set.manifests().listPeers(5);
-          set.scaleUp(5, LATE);
-          set.rollOut(3, false, LATE);
-          assertThat(set.pod(0).get("/v1/replicas").body().path("members")).hasSize(5);
+    isUneventful(() -> {
+      set.manifests().listPeers(5);
+      set.scaleUp(5, LATE);
+      set.rollOut(3, false, LATE);
+      assertThat(set.pod(0).get("/v1/replicas").body().path("members")).hasSize(5);
 
-          set.scaleDown(3);
-          set.manifests().operate(set.pod(0), "retire", "converge-3", "converge-4");
-          set.manifests().listPeers(3);
-          set.rollOut(3, true, LATE);
-        });
+      set.scaleDown(3);
+      set.manifests().operate(set.pod(0), "retire", "converge-3", "converge-4");
+      set.manifests().listPeers(3);
+      set.rollOut(3, true, LATE);
+    });
   }
 
   private void isUneventful(Executable operations) throws Throwable {
@@ -109,14 +107,13 @@ class RolloutTest {
         .isLessThanOrEqualTo(Duration.ofSeconds(3));
     for (Pod pod : set.pods()) {
       patiently(pod + " has each write once")
-          .untilAsserted(
-              () ->
-                  assertThat(
-                          pod.get("/v1/entities/counter/" + ServiceLoad.COUNTER)
-                              .body()
-                              .at("/state/value")
-                              .asInt())
-                      .isEqualTo(result.acknowledged()));
+          .untilAsserted(() ->
+              assertThat(
+                      pod.get("/v1/entities/counter/" + ServiceLoad.COUNTER)
+                          .body()
+                          .at("/state/value")
+                          .asInt())
+                  .isEqualTo(result.acknowledged()));
       pod.increment("last", "?write=final&timeout=15s").expectSuccess();
       assertThat(pod.get("/v1/replicas").body().path("members")).hasSize(3);
     }

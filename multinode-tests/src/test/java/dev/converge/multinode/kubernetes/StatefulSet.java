@@ -136,11 +136,10 @@ final class StatefulSet implements Closeable {
 
   static void awaitReady(Pod pod) {
     patiently(pod + " is ready")
-        .until(
-            () -> {
-              assertThat(pod.process().isAlive()).as("%s runs:%n%s", pod, pod.log()).isTrue();
-              return pod.isReady();
-            });
+        .until(() -> {
+          assertThat(pod.process().isAlive()).as("%s runs:%n%s", pod, pod.log()).isTrue();
+          return pod.isReady();
+        });
   }
 
   @Override

@@ -56,11 +56,10 @@ final class Audit {
         limit,
         1_000,
         () -> {
-          readers.forEach(
-              (node, reader) -> {
-                while (reader.readFeed(node)) {}
-                keys.forEach(key -> reader.read(node, Action.LAST_READ, key, Level.LOCAL));
-              });
+          readers.forEach((node, reader) -> {
+            while (reader.readFeed(node)) {}
+            keys.forEach(key -> reader.read(node, Action.LAST_READ, key, Level.LOCAL));
+          });
           anomalies = OutageChecker.check(recorder.history(), group.names());
           return anomalies.stream().noneMatch(it -> LAG.contains(it.kind()));
         });

@@ -33,13 +33,12 @@ final class OutageLoad {
       for (Step step : List.<Step>of(this::inSession, this::withoutSession, this::withFinality)) {
         OutageClient client = new OutageClient(group, recorder, clients.size() + 1);
         Random random = new Random(seeds.nextLong());
-        clients.add(
-            () -> {
-              while (isRunning) {
-                step.run(client, home, random);
-                Nemesis.pause(random.nextInt(2 * PAUSE_MILLIS_PER_NODE * nodes.size()));
-              }
-            });
+        clients.add(() -> {
+          while (isRunning) {
+            step.run(client, home, random);
+            Nemesis.pause(random.nextInt(2 * PAUSE_MILLIS_PER_NODE * nodes.size()));
+          }
+        });
       }
     }
   }

@@ -99,11 +99,10 @@ class OutageNemesisTest {
         new ArrayList<>(Stream.of(FIRST.split(",")).map(Scenario::valueOf).toList());
     do {
       Scenario next = deck.remove(0);
-      load.during(
-          () -> {
-            outages.awaitProgress("the start of the load", group.names());
-            outages.run(next);
-          });
+      load.during(() -> {
+        outages.awaitProgress("the start of the load", group.names());
+        outages.run(next);
+      });
       List<Anomaly> anomalies = audit.check(outages.isStalled() ? Duration.ZERO : Outages.LIMIT);
       if (!anomalies.isEmpty()) {
         return anomalies;

@@ -167,15 +167,13 @@ final class Outages {
             (recorder.now() - from) / 1e6,
             cause));
     if (isStalled) {
-      nodes.forEach(
-          node ->
-              log(
-                  node
-                      + ": "
-                      + new Client()
-                          .plain(
-                              "http://127.0.0.1:" + group.servicePort(node) + "/v1/replicas",
-                              null)));
+      nodes.forEach(node ->
+          log(
+              node
+                  + ": "
+                  + new Client()
+                      .plain(
+                          "http://127.0.0.1:" + group.servicePort(node) + "/v1/replicas", null)));
     }
   }
 

@@ -23,7 +23,8 @@ class NewAddressesTest {
       SET ROLE converge;
       CREATE TABLE converge_unlisted (partition integer, server text, first_server text,
         PRIMARY KEY (partition, server, first_server));
-      INSERT INTO converge_unlisted VALUES (1, '%s', '%s')""";
+      INSERT INTO converge_unlisted VALUES (1, '%s', '%s')\
+      """;
 
   @TempDir Path directory;
 

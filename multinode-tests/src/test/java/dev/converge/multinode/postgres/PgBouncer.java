@@ -30,14 +30,14 @@ final class PgBouncer implements AutoCloseable {
                 .replace("host=pg-a", "host=127.0.0.1 port=" + server.port())
                 .replace("/etc/pgbouncer/userlist.txt", users.toString())
             + """
-        listen_addr = 127.0.0.1
-        listen_port = %s
-        unix_socket_dir =
-        pool_mode = %s
-        default_pool_size = %s
-        ; Consecutive transactions get different sessions, which exposes any state in them.
-        server_round_robin = 1
-        """
+            listen_addr = 127.0.0.1
+            listen_port = %s
+            unix_socket_dir =
+            pool_mode = %s
+            default_pool_size = %s
+            ; Consecutive transactions get different sessions, which exposes any state in them.
+            server_round_robin = 1
+            """
                 .formatted(port, mode, size);
     process =
         Programs.command("pgbouncer", Files.writeString(directory.resolve("ini"), settings))

@@ -121,7 +121,8 @@ class PoolerTest {
         SELECT string_agg(name, ', ') FROM (SELECT statement AS name FROM pg_prepared_statements
           UNION SELECT locktype FROM pg_locks WHERE locktype = 'advisory'
           UNION SELECT name || ' = ' || setting FROM pg_settings WHERE source = 'session'
-            AND name NOT IN ('application_name', 'TimeZone', 'DateStyle', 'client_encoding')) AS kept""";
+            AND name NOT IN ('application_name', 'TimeZone', 'DateStyle', 'client_encoding')) AS kept\
+        """;
     String url = pooler.url() + "?prepareThreshold=0";
     try (Connection other = DriverManager.getConnection(url, Postgres.USER, Postgres.PASSWORD);
         Statement statement = other.createStatement()) {

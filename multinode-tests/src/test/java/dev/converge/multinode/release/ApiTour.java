@@ -140,13 +140,10 @@ final class ApiTour {
                   .orElseThrow()
                   .elements())
           .containsExactly(Element.of(name));
-      assertThatThrownBy(
-              () ->
-                  get(
-                      store.update(
-                          Key.of(name, StoreType.GCOUNTER),
-                          (value, by) -> value,
-                          Consistency.LOCAL)))
+      assertThatThrownBy(() ->
+              get(
+                  store.update(
+                      Key.of(name, StoreType.GCOUNTER), (value, by) -> value, Consistency.LOCAL)))
           .hasCauseInstanceOf(KeyTypeMismatchException.class);
     }
   }

@@ -2,11 +2,11 @@ package dev.converge.multinode.release;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.internal.frontier.Retention;
-import dev.converge.replica.lifecycle.ReplicaHome;
 import dev.converge.replica.journal.DatabaseAddress;
 import dev.converge.replica.journal.JournalDatabase;
 import dev.converge.replica.journal.history.CompactionReport;
 import dev.converge.replica.journal.history.JournalArchive;
+import dev.converge.replica.lifecycle.ReplicaHome;
 import java.nio.file.Path;
 
 /**

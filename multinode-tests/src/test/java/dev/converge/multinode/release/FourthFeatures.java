@@ -133,10 +133,9 @@ final class FourthFeatures {
   private JsonHttp.Answer batch(String request) {
     List<?> commands =
         Stream.of("left", "right")
-            .map(
-                id ->
-                    new TreeMap<>(
-                        Map.of("type", "seats", "id", key + id, "body", hold(request, NEVER))))
+            .map(id ->
+                new TreeMap<>(
+                    Map.of("type", "seats", "id", key + id, "body", hold(request, NEVER))))
             .toList();
     return node.postOnce("/v1/batch", Map.of("commands", commands), request);
   }

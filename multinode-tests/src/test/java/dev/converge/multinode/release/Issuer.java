@@ -44,11 +44,11 @@ final class Issuer implements AutoCloseable {
   /** Returns a node's settings. The role {@code operate} is exempt from the access rules. */
   String settings() {
     return """
-        converge.security.jwt {
-          issuer = "%s", audience = converge, jwks = "http://127.0.0.1:%s/keys"
-          roles = roles, unrestricted = [operate]
-        }
-        """
+    converge.security.jwt {
+      issuer = "%s", audience = converge, jwks = "http://127.0.0.1:%s/keys"
+      roles = roles, unrestricted = [operate]
+    }
+    """
         .formatted(NAME, server.getAddress().getPort());
   }
 

@@ -17,7 +17,6 @@ import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.DatabaseConfig.Durability;
 import dev.converge.node.config.DatabaseConfig.Kind;
 import dev.converge.node.config.EntitiesConfig;
-import dev.converge.node.config.internal.HttpAccess;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
@@ -25,6 +24,7 @@ import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.node.config.internal.HttpAccess;
 import dev.converge.node.lifecycle.StartupException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -175,12 +175,11 @@ final class Members {
 
   /** Adds a document type to all nodes. */
   void declare(String type, Resolver resolver) {
-    configs.replaceAll(
-        config -> {
-          Map<String, DocumentTypeConfig> all = new HashMap<>(config.documents());
-          all.put(type, documents(resolver));
-          return config.toBuilder().documents(all).build();
-        });
+    configs.replaceAll(config -> {
+      Map<String, DocumentTypeConfig> all = new HashMap<>(config.documents());
+      all.put(type, documents(resolver));
+      return config.toBuilder().documents(all).build();
+    });
   }
 
   /** Adds settings in HOCON, for the nodes that {@link #start} starts. */

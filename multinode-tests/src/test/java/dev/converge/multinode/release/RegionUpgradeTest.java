@@ -126,11 +126,10 @@ class RegionUpgradeTest {
       // The values come first, so that a timeout on a slow machine cannot hide a lost write.
       assertThat(acknowledged).hasSize(4);
       for (String name : NAMES) {
-        acknowledged.forEach(
-            (path, count) ->
-                assertThat(workers.http(name).get(path).body().findValue("value").asLong())
-                    .as("%s at %s", path, name)
-                    .isBetween(count.get(), count.get() + unknownOutcomes(path)));
+        acknowledged.forEach((path, count) ->
+            assertThat(workers.http(name).get(path).body().findValue("value").asLong())
+                .as("%s at %s", path, name)
+                .isBetween(count.get(), count.get() + unknownOutcomes(path)));
       }
       assertThat(failures).isEmpty();
       System.out.println("acknowledged writes: " + acknowledged);

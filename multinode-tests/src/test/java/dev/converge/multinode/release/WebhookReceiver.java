@@ -48,8 +48,8 @@ final class WebhookReceiver implements AutoCloseable {
           }
         });
     return """
-        converge.webhooks.billing { url = "http://127.0.0.1:%s%s", types = [order], secret-file = "%s" }
-        """
+    converge.webhooks.billing { url = "http://127.0.0.1:%s%s", types = [order], secret-file = "%s" }
+    """
         .formatted(server.getAddress().getPort(), path, secret);
   }
 

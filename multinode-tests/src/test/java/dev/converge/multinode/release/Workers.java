@@ -108,9 +108,9 @@ final class Workers implements AutoCloseable {
   /** Returns the settings with which the regions find each other. */
   String contacts() {
     return """
-        converge.regions.eu.contact = ["%s", "%s"]
-        converge.regions.us.contact = ["%s"]
-        """
+    converge.regions.eu.contact = ["%s", "%s"]
+    converge.regions.us.contact = ["%s"]
+    """
         .formatted(link("eu-1"), link("eu-2"), link("us-1"));
   }
 

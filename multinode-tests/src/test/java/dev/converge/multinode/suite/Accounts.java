@@ -65,13 +65,12 @@ public final class Accounts
             ? Effect().reply(add.replyTo(), StatusReply.error("refused in " + state))
             : Effect()
                 .persist(List.of(new Event(0), new Event(add.amount())))
-                .thenRun(
-                    () ->
-                        Files.write(
-                            effects,
-                            List.of(add.name()),
-                            StandardOpenOption.CREATE,
-                            StandardOpenOption.APPEND))
+                .thenRun(() ->
+                    Files.write(
+                        effects,
+                        List.of(add.name()),
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.APPEND))
                 .thenReply(add.replyTo(), StatusReply::success);
   }
 

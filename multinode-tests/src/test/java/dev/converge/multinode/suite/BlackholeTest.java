@@ -25,11 +25,10 @@ class BlackholeTest {
 
   @Test
   void bothSidesOfABlackholeWriteAloneAndConvergeAfterwards(MultiNode group) {
-    group.runOnAll(
-        node -> {
-          Cluster.get(node.system()).join(node.address("a"));
-          Converge.start(node.system(), builder -> {}).started().toCompletableFuture().join();
-        });
+    group.runOnAll(node -> {
+      Cluster.get(node.system()).join(node.address("a"));
+      Converge.start(node.system(), builder -> {}).started().toCompletableFuture().join();
+    });
     group.runOn("a", node -> add(node, 1));
     group.await("b has the first write", LIMIT, () -> total(group, "b") == 1);
 

@@ -127,11 +127,10 @@ final class ClaimRace implements AutoCloseable {
           }
           return true;
         });
-    calls.forEach(
-        (claim, made) -> {
-          JsonNode history = http.get(path(claim) + "/history?limit=1000").expectSuccess().body();
-          check(made, history).forEach(violation -> found.add(prefix + claim + ": " + violation));
-        });
+    calls.forEach((claim, made) -> {
+      JsonNode history = http.get(path(claim) + "/history?limit=1000").expectSuccess().body();
+      check(made, history).forEach(violation -> found.add(prefix + claim + ": " + violation));
+    });
     return found;
   }
 

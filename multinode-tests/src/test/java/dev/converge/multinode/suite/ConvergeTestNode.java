@@ -65,13 +65,12 @@ public final class ConvergeTestNode implements TestNode {
   static void supervise(RestartingNode started) {
     started
         .terminated()
-        .whenComplete(
-            (ended, error) -> {
-              if (error != null) {
-                error.printStackTrace();
-                Runtime.getRuntime().halt(1);
-              }
-            });
+        .whenComplete((ended, error) -> {
+          if (error != null) {
+            error.printStackTrace();
+            Runtime.getRuntime().halt(1);
+          }
+        });
     Runtime.getRuntime().addShutdownHook(new Thread(started::stop, "graceful stop"));
   }
 

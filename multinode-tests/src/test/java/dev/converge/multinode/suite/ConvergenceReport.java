@@ -192,11 +192,10 @@ public final class ConvergenceReport {
         client.sendAsync(
             request,
             HttpResponse.BodyHandlers.fromLineSubscriber(
-                new Lines(
-                    line -> {
-                      begun.complete(null);
-                      seen(line, known);
-                    })));
+                new Lines(line -> {
+                  begun.complete(null);
+                  seen(line, known);
+                })));
     begun.orTimeout(20, TimeUnit.SECONDS).join();
     return stream;
   }

@@ -34,19 +34,18 @@ class ConvergenceTest extends Scenario {
   @Test
   void parallelUpdatesOfEveryStoreTypeConvergeAndNoneIsLost() {
     group.connect();
-    group.runOnAll(
-        node -> {
-          JsonHttp own = own(node);
-          int number = numberOf(node);
-          node.barrier("all at once: the store");
-          for (int round = 0; round < TypeScript.ROUNDS; round++) {
-            for (TypeScript script : TypeScript.store()) {
-              for (Map<String, ?> body : script.bodies(number, round)) {
-                own.post("/v1/data/parallel-" + script.type(), body).expectSuccess();
-              }
-            }
+    group.runOnAll(node -> {
+      JsonHttp own = own(node);
+      int number = numberOf(node);
+      node.barrier("all at once: the store");
+      for (int round = 0; round < TypeScript.ROUNDS; round++) {
+        for (TypeScript script : TypeScript.store()) {
+          for (Map<String, ?> body : script.bodies(number, round)) {
+            own.post("/v1/data/parallel-" + script.type(), body).expectSuccess();
           }
-        });
+        }
+      }
+    });
     for (TypeScript script : TypeScript.store()) {
       awaitValue("after all", "parallel-" + script.type(), script.result(), all);
     }
@@ -55,19 +54,18 @@ class ConvergenceTest extends Scenario {
   @Test
   void parallelCommandsToEveryEntityTypeConvergeInOneOrderAndNoneIsLost() {
     group.connect();
-    group.runOnAll(
-        node -> {
-          JsonHttp own = own(node);
-          int number = numberOf(node);
-          node.barrier("all at once: entities");
-          for (int round = 0; round < TypeScript.ROUNDS; round++) {
-            for (TypeScript script : TypeScript.entities()) {
-              for (Map<String, ?> command : script.operations().apply(number, round)) {
-                own.post("/v1/entities/" + script.type() + "/parallel", command).expectSuccess();
-              }
-            }
+    group.runOnAll(node -> {
+      JsonHttp own = own(node);
+      int number = numberOf(node);
+      node.barrier("all at once: entities");
+      for (int round = 0; round < TypeScript.ROUNDS; round++) {
+        for (TypeScript script : TypeScript.entities()) {
+          for (Map<String, ?> command : script.operations().apply(number, round)) {
+            own.post("/v1/entities/" + script.type() + "/parallel", command).expectSuccess();
           }
-        });
+        }
+      }
+    });
     for (TypeScript script : TypeScript.entities()) {
       awaitSame("after all", script.type() + "/parallel", 3 * TypeScript.ROUNDS, all);
       assertThat(script.result())
@@ -79,18 +77,17 @@ class ConvergenceTest extends Scenario {
   @Test
   void aMajorityReadAtAnyNodeSeesTheMajorityWritesOfAllNodes() {
     group.connect();
-    group.runOnAll(
-        node -> {
-          JsonHttp own = own(node);
-          Map<String, ?> increment = Map.of("type", "gcounter", "op", "increment", "by", 1);
-          for (int round = 1; round <= 5; round++) {
-            own.post("/v1/data/lockstep?write=majority", increment).expectSuccess();
-            node.barrier("written in round " + round);
-            JsonNode read = own.get("/v1/data/lockstep?read=majority").expectSuccess().body();
-            assertThat(read.path("value").asInt()).isEqualTo(round * node.names().size());
-            node.barrier("read in round " + round);
-          }
-        });
+    group.runOnAll(node -> {
+      JsonHttp own = own(node);
+      Map<String, ?> increment = Map.of("type", "gcounter", "op", "increment", "by", 1);
+      for (int round = 1; round <= 5; round++) {
+        own.post("/v1/data/lockstep?write=majority", increment).expectSuccess();
+        node.barrier("written in round " + round);
+        JsonNode read = own.get("/v1/data/lockstep?read=majority").expectSuccess().body();
+        assertThat(read.path("value").asInt()).isEqualTo(round * node.names().size());
+        node.barrier("read in round " + round);
+      }
+    });
   }
 
   private void batch(int node, List<Map<String, ?>> operations) {
@@ -149,14 +146,13 @@ class ConvergenceTest extends Scenario {
   @Test
   void anActorWhoseHandlerDoesNotCommuteConvergesAfterASplit() {
     cutAll();
-    group.runOnAll(
-        node -> {
-          ActorLoad.ask(node, replyTo -> new ActorLoad.Append(node.name() + " first", replyTo));
-          assertThat(
-                  ActorLoad.ask(
-                      node, replyTo -> new ActorLoad.Append(node.name() + " second", replyTo)))
-              .containsExactly(node.name() + " first", node.name() + " second");
-        });
+    group.runOnAll(node -> {
+      ActorLoad.ask(node, replyTo -> new ActorLoad.Append(node.name() + " first", replyTo));
+      assertThat(
+              ActorLoad.ask(
+                  node, replyTo -> new ActorLoad.Append(node.name() + " second", replyTo)))
+          .containsExactly(node.name() + " first", node.name() + " second");
+    });
     nodes.heal();
     nodes.await(
         "all nodes have the same six notes",
@@ -176,17 +172,16 @@ class ConvergenceTest extends Scenario {
     data(1, "replicated", Map.of("type", "orset", "op", "add", "element", "old"));
     awaitValue("before the split", "replicated", set -> set.size() == 1, all);
     cutAll();
-    group.runOnAll(
-        node ->
-            assertThat(
-                    List.of(
-                        ActorLoad.update(
-                            node, "replicated", (set, writer) -> set.remove(Element.of("old"))),
-                        ActorLoad.update(
-                            node,
-                            "replicated",
-                            (set, writer) -> set.add(writer.replica(), Element.of(node.name())))))
-                .hasOnlyElementsOfType(UpdateSuccess.class));
+    group.runOnAll(node ->
+        assertThat(
+                List.of(
+                    ActorLoad.update(
+                        node, "replicated", (set, writer) -> set.remove(Element.of("old"))),
+                    ActorLoad.update(
+                        node,
+                        "replicated",
+                        (set, writer) -> set.add(writer.replica(), Element.of(node.name())))))
+            .hasOnlyElementsOfType(UpdateSuccess.class));
     assertThat(value(3, "replicated").toString()).isEqualTo("[\"node-3\"]");
     nodes.heal();
     awaitValue(

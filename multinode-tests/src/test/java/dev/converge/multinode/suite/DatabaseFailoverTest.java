@@ -113,11 +113,9 @@ class DatabaseFailoverTest {
     for (NodeConfig config : configs) {
       nodes.add(RestartingNode.start(config, RAW));
     }
-    until(
-        () ->
-            configs.stream()
-                .allMatch(
-                    node -> http(node).get("/v1/replicas").body().toString().contains("active")));
+    until(() ->
+        configs.stream()
+            .allMatch(node -> http(node).get("/v1/replicas").body().toString().contains("active")));
   }
 
   /** What a node says that does not answer, or that answers something else, is asked again. */
@@ -142,10 +140,9 @@ class DatabaseFailoverTest {
   }
 
   private static void increment(NodeConfig node, String id) {
-    until(
-        () ->
-            http(node).post("/v1/entities/counter/" + id, Map.of("command", "increment")).status()
-                == 200);
+    until(() ->
+        http(node).post("/v1/entities/counter/" + id, Map.of("command", "increment")).status()
+            == 200);
   }
 
   private static String state(NodeConfig node, String id) {

@@ -40,11 +40,10 @@ class DistributedDataTest {
     for (String name : group.names()) {
       group.await(name + " sees three members", LIMIT, () -> membersAt(group, name) == 3);
     }
-    group.runOnAll(
-        node -> {
-          node.barrier("add concurrently");
-          add(node, node.name());
-        });
+    group.runOnAll(node -> {
+      node.barrier("add concurrently");
+      add(node, node.name());
+    });
     awaitTags(group, Set.of("a", "b", "c"), group.names());
 
     group.cut(List.of("a", "b"), List.of("c"));

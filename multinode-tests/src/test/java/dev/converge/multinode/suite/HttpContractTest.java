@@ -124,16 +124,14 @@ class HttpContractTest extends HttpContract {
     assertThat(document.get("openapi").asText()).startsWith("3.");
     document.get("paths").properties().stream()
         .filter(path -> !path.getKey().matches(ofType))
-        .forEach(
-            path ->
-                path.getValue()
-                    .properties()
-                    .forEach(
-                        operation -> {
-                          String method = operation.getKey().toUpperCase(java.util.Locale.ROOT);
-                          described.add(method + " " + path.getKey());
-                          assertDescribed(method, path.getKey(), operation.getValue());
-                        }));
+        .forEach(path ->
+            path.getValue()
+                .properties()
+                .forEach(operation -> {
+                  String method = operation.getKey().toUpperCase(java.util.Locale.ROOT);
+                  described.add(method + " " + path.getKey());
+                  assertDescribed(method, path.getKey(), operation.getValue());
+                }));
     assertThat(described).isEqualTo(routes);
   }
 

@@ -97,13 +97,12 @@ class HttpFuzzTest {
         FuzzedRequests requests = new FuzzedRequests(new Random(SEED * 1_000 + row));
         int number = row;
         sending.add(
-            threads.submit(
-                () -> {
-                  for (int i = 0; i < count / CONNECTIONS; i++) {
-                    sendOne(requests.next(), number, i);
-                  }
-                  return null;
-                }));
+            threads.submit(() -> {
+              for (int i = 0; i < count / CONNECTIONS; i++) {
+                sendOne(requests.next(), number, i);
+              }
+              return null;
+            }));
       }
       for (Future<?> row : sending) {
         row.get();
@@ -136,11 +135,10 @@ class HttpFuzzTest {
         ProcessHandle.current()
             .children()
             .filter(child -> child.info().arguments().orElse(new String[0]).length > 0)
-            .filter(
-                child -> {
-                  String[] arguments = child.info().arguments().orElseThrow();
-                  return arguments[arguments.length - 1].equals("node-1");
-                })
+            .filter(child -> {
+              String[] arguments = child.info().arguments().orElseThrow();
+              return arguments[arguments.length - 1].equals("node-1");
+            })
             .findFirst()
             .orElseThrow()
             .pid();

@@ -3,8 +3,8 @@ package dev.converge.multinode.suite;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.multinode.NodeContext;
 import dev.converge.entity.internal.builtin.CounterType;
+import dev.converge.multinode.NodeContext;
 import dev.converge.node.json.Fields;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
@@ -151,12 +151,11 @@ final class LoadInNode {
       long now = System.nanoTime();
       answer
           .version()
-          .forEach(
-              (replica, sequence) -> {
-                for (long s = before.get(replica) + 1; s <= sequence; s++) {
-                  seen.putIfAbsent(event(entity, replica.toString(), s), now);
-                }
-              });
+          .forEach((replica, sequence) -> {
+            for (long s = before.get(replica) + 1; s <= sequence; s++) {
+              seen.putIfAbsent(event(entity, replica.toString(), s), now);
+            }
+          });
       before = answer.version();
     }
 

@@ -154,20 +154,19 @@ class NarrowLinkTest {
             it.hasFinalWrites() ? narrow.pause().toMillis() : "");
     table.add(row);
     System.out.println(row);
-    assertSoftly(
-        softly -> {
-          softly.assertThat(fast.isDone()).as("%s ends on a fast link", it).isTrue();
-          softly.assertThat(narrow.isDone()).as("%s ends within %s", it, limit).isTrue();
-          softly
-              .assertThat(ratio)
-              .as("%s: its bytes, relative to a fast link", it)
-              .isLessThanOrEqualTo(1.5);
-          softly.assertThat(narrow.warnings()).as("%s: warnings", it).isEmpty();
-          softly
-              .assertThat(narrow.pause())
-              .as("%s: the slowest final write", it)
-              .isLessThanOrEqualTo(LONGEST_PAUSE);
-        });
+    assertSoftly(softly -> {
+      softly.assertThat(fast.isDone()).as("%s ends on a fast link", it).isTrue();
+      softly.assertThat(narrow.isDone()).as("%s ends within %s", it, limit).isTrue();
+      softly
+          .assertThat(ratio)
+          .as("%s: its bytes, relative to a fast link", it)
+          .isLessThanOrEqualTo(1.5);
+      softly.assertThat(narrow.warnings()).as("%s: warnings", it).isEmpty();
+      softly
+          .assertThat(narrow.pause())
+          .as("%s: the slowest final write", it)
+          .isLessThanOrEqualTo(LONGEST_PAUSE);
+    });
   }
 
   /** After earlier outages, the distant node would count as flapping and delay its returns. */

@@ -2,13 +2,13 @@ package dev.converge.multinode.suite;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.entity.internal.builtin.CounterType;
+import dev.converge.entity.internal.builtin.CounterType.Added;
 import dev.converge.multinode.MultiNode;
 import dev.converge.multinode.NodeContext;
 import dev.converge.multinode.TestNode;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.actors.ActorCluster;
-import dev.converge.entity.internal.builtin.CounterType;
-import dev.converge.entity.internal.builtin.CounterType.Added;
 import dev.converge.pekko.Entities;
 import dev.converge.projection.Change;
 import dev.converge.projection.ConvergeSource;

@@ -59,10 +59,9 @@ class ReplicasAcceptanceTest extends Scenario {
         when + ": " + members + " are the replicas at " + Arrays.toString(at),
         () ->
             Arrays.stream(at)
-                .allMatch(
-                    node ->
-                        replicas(node).path("epoch").asLong(-1) >= epoch
-                            && members(replicas(node)).equals(members)));
+                .allMatch(node ->
+                    replicas(node).path("epoch").asLong(-1) >= epoch
+                        && members(replicas(node)).equals(members)));
   }
 
   private List<String> before = List.of();
@@ -91,13 +90,12 @@ class ReplicasAcceptanceTest extends Scenario {
   private List<String> withNext(int node) {
     String name = "node-" + node;
     return before.stream()
-        .map(
-            replica ->
-                replica.equals(name)
-                    ? name + "~2"
-                    : replica.startsWith(name + "~")
-                        ? name + "~" + (Integer.parseInt(replica.substring(name.length() + 1)) + 1)
-                        : replica)
+        .map(replica ->
+            replica.equals(name)
+                ? name + "~2"
+                : replica.startsWith(name + "~")
+                    ? name + "~" + (Integer.parseInt(replica.substring(name.length() + 1)) + 1)
+                    : replica)
         .toList();
   }
 
@@ -106,16 +104,15 @@ class ReplicasAcceptanceTest extends Scenario {
         when + ": the entity " + id + " is final at " + Arrays.toString(at),
         () ->
             Arrays.stream(at)
-                .allMatch(
-                    node ->
-                        cluster
-                            .node(node)
-                            .http()
-                            .get("/v1/entities/counter/" + id)
-                            .expectSuccess()
-                            .body()
-                            .path("final")
-                            .asBoolean()));
+                .allMatch(node ->
+                    cluster
+                        .node(node)
+                        .http()
+                        .get("/v1/entities/counter/" + id)
+                        .expectSuccess()
+                        .body()
+                        .path("final")
+                        .asBoolean()));
   }
 
   /** A node shows its membership and its recovered events before it accepts writes. */
@@ -267,18 +264,16 @@ class ReplicasAcceptanceTest extends Scenario {
     long[] written = {0, 0, 0};
     List<Thread> writers =
         IntStream.rangeClosed(1, 3)
-            .mapToObj(
-                node ->
-                    new Thread(
-                        () -> {
-                          while (!ends.get()) {
-                            nodes.count(node, "load", 1);
-                            written[node - 1]++;
-                            // Three writers at full speed leave the new node no processor to start
-                            // on.
-                            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-                          }
-                        }))
+            .mapToObj(node ->
+                new Thread(() -> {
+                  while (!ends.get()) {
+                    nodes.count(node, "load", 1);
+                    written[node - 1]++;
+                    // Three writers at full speed leave the new node no processor to start
+                    // on.
+                    LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+                  }
+                }))
             .toList();
     writers.forEach(Thread::start);
     cluster.node(4).start();

@@ -109,14 +109,13 @@ class StoreContractTest extends HttpContract {
         expected.put(path, line.get(line.size() - 1));
       }
     }
-    expected.forEach(
-        (path, value) -> {
-          for (Http node : List.of(one, two, three)) {
-            nodes.await(
-                path + " is " + value,
-                () -> node.get(path).body().path("value").toString().equals(value));
-          }
-        });
+    expected.forEach((path, value) -> {
+      for (Http node : List.of(one, two, three)) {
+        nodes.await(
+            path + " is " + value,
+            () -> node.get(path).body().path("value").toString().equals(value));
+      }
+    });
   }
 
   @Test

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.Key;
+import dev.converge.node.store.StoreType;
 import dev.converge.node.store.internal.ReplicatedStore;
 import dev.converge.node.store.internal.StoreDatabase;
 import dev.converge.node.store.internal.StoreLimits;
-import dev.converge.node.store.StoreType;
 import dev.converge.pekko.NodeClock;
 import dev.converge.replica.journal.DatabaseAddress;
 import dev.converge.replica.journal.FencedException;

@@ -119,11 +119,10 @@ class ActorCommandsTest {
     CompletableFuture<Boolean> entered = new CompletableFuture<>();
     CompletableFuture<Boolean> gate = new CompletableFuture<>();
     sum.tell(
-        new Visit(
-            state -> {
-              entered.complete(true);
-              gate.join();
-            }));
+        new Visit(state -> {
+          entered.complete(true);
+          gate.join();
+        }));
     try {
       join(entered);
       send.run();
@@ -179,11 +178,10 @@ class ActorCommandsTest {
   @Test
   void a_burst_as_large_as_the_stash_of_pekko_is_applied() {
     start("");
-    whileBusy(
-        () -> {
-          IntStream.range(0, 4_095).forEach(i -> sum.tell(new Add(1, noReply())));
-          sum.tell(new Read(probe.ref()));
-        });
+    whileBusy(() -> {
+      IntStream.range(0, 4_095).forEach(i -> sum.tell(new Add(1, noReply())));
+      sum.tell(new Read(probe.ref()));
+    });
 
     probe.expectMessage(LIMIT, "read 4095");
   }
@@ -191,25 +189,23 @@ class ActorCommandsTest {
   @Test
   void a_command_beyond_the_configured_limit_fails_with_the_name_of_the_setting() {
     start("converge.entities.max-waiting = 1000");
-    whileBusy(
-        () -> {
-          IntStream.range(0, 1_000).forEach(i -> sum.tell(new Add(1, noReply())));
-          assertThatThrownBy(() -> join(sum.<String>ask(Read::new, LIMIT)))
-              .hasCauseInstanceOf(EntityUnavailableException.class)
-              .hasMessageContainingAll("too many", "sum/a", "converge.entities.max-waiting");
-        });
+    whileBusy(() -> {
+      IntStream.range(0, 1_000).forEach(i -> sum.tell(new Add(1, noReply())));
+      assertThatThrownBy(() -> join(sum.<String>ask(Read::new, LIMIT)))
+          .hasCauseInstanceOf(EntityUnavailableException.class)
+          .hasMessageContainingAll("too many", "sum/a", "converge.entities.max-waiting");
+    });
   }
 
   @Test
   void the_end_of_a_burst_may_wait_longer_than_the_request_timeout() {
     start("", new Entities.Settings(LIMIT, Duration.ofSeconds(2), 100, 1_000, LIMIT));
-    whileBusy(
-        () -> {
-          IntStream.range(0, 4_000).forEach(i -> sum.tell(new Add(0, noReply())));
-          sum.tell(new Read(probe.ref()));
-          assertThatThrownBy(() -> join(node.get(type, "a").get()))
-              .hasMessageContaining("did not respond");
-        });
+    whileBusy(() -> {
+      IntStream.range(0, 4_000).forEach(i -> sum.tell(new Add(0, noReply())));
+      sum.tell(new Read(probe.ref()));
+      assertThatThrownBy(() -> join(node.get(type, "a").get()))
+          .hasMessageContaining("did not respond");
+    });
 
     probe.expectMessage(LIMIT, "read 0");
   }

@@ -1,9 +1,5 @@
 package dev.converge.pekko;
 
-import dev.converge.entity.internal.SnapshotStates;
-import dev.converge.entity.internal.StoredStates;
-import dev.converge.entity.internal.TypeCodecs;
-
 import static dev.converge.pekko.Deploys.ID;
 import static dev.converge.pekko.Deploys.checkpoint;
 import static dev.converge.pekko.Deploys.compact;
@@ -22,6 +18,10 @@ import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.testkit.EntityLaws;
+import dev.converge.entity.internal.SnapshotStates;
+import dev.converge.entity.internal.StoredStates;
+import dev.converge.entity.internal.TypeCodecs;
+import dev.converge.entity.internal.types.ReplyRefs;
 import dev.converge.pekko.Deploys.Balance;
 import dev.converge.pekko.Deploys.Paid;
 import dev.converge.pekko.OrdinaryClasses.Bean;
@@ -32,7 +32,6 @@ import dev.converge.pekko.javadsl.EventHandler;
 import dev.converge.pekko.javadsl.PersistenceId;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcedBehavior;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
-import dev.converge.entity.internal.types.ReplyRefs;
 import java.nio.file.Path;
 import java.time.DayOfWeek;
 import java.util.ArrayList;

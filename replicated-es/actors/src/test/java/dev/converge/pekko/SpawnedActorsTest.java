@@ -15,7 +15,6 @@ import dev.converge.pekko.batch.Batch;
 import dev.converge.pekko.javadsl.CommandHandler;
 import dev.converge.pekko.javadsl.Effect;
 import dev.converge.pekko.javadsl.EffectFactories;
-import dev.converge.pekko.javadsl.internal.EntitiesExtension;
 import dev.converge.pekko.javadsl.EventApplied;
 import dev.converge.pekko.javadsl.EventHandler;
 import dev.converge.pekko.javadsl.RecoveryCompleted;
@@ -26,6 +25,7 @@ import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
 import dev.converge.pekko.javadsl.ReplicationContext;
 import dev.converge.pekko.javadsl.RetentionCriteria;
 import dev.converge.pekko.javadsl.SignalHandler;
+import dev.converge.pekko.javadsl.internal.EntitiesExtension;
 import dev.converge.replica.journal.FencedException;
 import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.journal.ReplicaLog;
@@ -324,11 +324,10 @@ class SpawnedActorsTest {
   void a_write_that_is_too_old_is_repeated_without_its_handler() {
     journalFailures.add(new FencedException("too old"));
     spawn(behavior())
-        .tell(
-            sum -> {
-              probe.ref().tell("handled");
-              return add(1).apply(sum);
-            });
+        .tell(sum -> {
+          probe.ref().tell("handled");
+          return add(1).apply(sum);
+        });
     assertThat(probe.receiveSeveralMessages(2)).containsExactly("handled", 1L);
     assertThat(journalFailures).isEmpty();
   }
@@ -376,18 +375,13 @@ class SpawnedActorsTest {
     for (int i = 1; i <= 20; i++) {
       long by = i;
       ref("a")
-          .tell(
-              sum ->
-                  sum.effect()
-                      .persist(new Added(by))
-                      .thenStop()
-                      .thenReply(probe.ref(), total -> by));
+          .tell(sum ->
+              sum.effect().persist(new Added(by)).thenStop().thenReply(probe.ref(), total -> by));
       if (i == 10) {
         ref("a")
-            .tell(
-                sum -> {
-                  throw new IllegalStateException("expected");
-                });
+            .tell(sum -> {
+              throw new IllegalStateException("expected");
+            });
       }
     }
     assertThat(probe.receiveSeveralMessages(20))
@@ -426,14 +420,12 @@ class SpawnedActorsTest {
         spawn(
             Behaviors.supervise(behavior())
                 .onFailure(SupervisorStrategy.restartWithBackoff(day, day, 0)));
-    assertThatThrownBy(
-            () ->
-                join(
-                    entity()
-                        .run(
-                            sum -> {
-                              throw new IllegalArgumentException("no");
-                            })))
+    assertThatThrownBy(() ->
+            join(
+                entity()
+                    .run(sum -> {
+                      throw new IllegalArgumentException("no");
+                    })))
         .hasCauseInstanceOf(CommandRefusedException.class);
     ref("a").tell(add(1));
     kit.stop(actor);
@@ -506,16 +498,15 @@ class SpawnedActorsTest {
               () -> {
                 ActorRef<Do> actor =
                     kit.spawn(
-                        Behaviors.<Do>setup(
-                            context ->
-                                ReplicatedEventSourcing.behavior(
-                                    type,
-                                    "a",
-                                    replication -> {
-                                      Sum sum = new Sum(context, replication);
-                                      argument.accept(sum);
-                                      return sum;
-                                    })));
+                        Behaviors.<Do>setup(context ->
+                            ReplicatedEventSourcing.behavior(
+                                type,
+                                "a",
+                                replication -> {
+                                  Sum sum = new Sum(context, replication);
+                                  argument.accept(sum);
+                                  return sum;
+                                })));
                 actor.tell(add(1));
                 probe.expectTerminated(actor);
                 return actor;
@@ -577,11 +568,10 @@ class SpawnedActorsTest {
     ActorRef<Do> auction = actorOf("a");
     AtomicReference<ActorRef<Do>> other = new AtomicReference<>();
     Do poll =
-        effect(
-            sum -> {
-              other.set(sum.context.getSelf());
-              sum.timers.startTimerWithFixedDelay(add(1), day);
-            });
+        effect(sum -> {
+          other.set(sum.context.getSelf());
+          sum.timers.startTimerWithFixedDelay(add(1), day);
+        });
     join(node.get(type, "b").run(poll));
     probe.expectTerminated(other.get());
     assertThat(actorOf("a")).isEqualTo(auction);
@@ -626,12 +616,11 @@ class SpawnedActorsTest {
   /** Keeps an actor from reading its mailbox during some steps. */
   private void whileBlocked(ActorRef<Do> actor, Runnable steps) {
     CompletableFuture<Boolean> released = new CompletableFuture<>();
-    actor.tell(
-        sum -> {
-          probe.ref().tell("blocked");
-          join(released);
-          return addQuietly(0).apply(sum);
-        });
+    actor.tell(sum -> {
+      probe.ref().tell("blocked");
+      join(released);
+      return addQuietly(0).apply(sum);
+    });
     probe.expectMessage("blocked");
     try {
       steps.run();
@@ -677,11 +666,10 @@ class SpawnedActorsTest {
   void a_stopped_actor_that_awaits_nothing_is_not_retained() {
     idleAfter(Duration.ofMillis(100), 100);
     WeakReference<Object> actor = new WeakReference<>(Adapter.toClassic(actorOf("a")));
-    eventually(
-        () -> {
-          System.gc();
-          assertThat(actor.get()).isNull();
-        });
+    eventually(() -> {
+      System.gc();
+      assertThat(actor.get()).isNull();
+    });
   }
 
   @Test
@@ -691,10 +679,9 @@ class SpawnedActorsTest {
     join(
         entity()
             .run(
-                effect(
-                    sum ->
-                        sum.context.ask(
-                            Long.class, bank.ref(), LIMIT, to -> to, (by, error) -> add(by)))));
+                effect(sum ->
+                    sum.context.ask(
+                        Long.class, bank.ref(), LIMIT, to -> to, (by, error) -> add(by)))));
     ActorRef<Do> replaced = actorOf("a");
     kit.stop(spawn(behavior()));
     probe.expectTerminated(replaced);
@@ -705,16 +692,15 @@ class SpawnedActorsTest {
   @Test
   void messages_in_its_mailbox_count_as_the_use_of_an_actor() {
     // The node notes a use just after the reply, so an attempt can see the two in another order.
-    eventually(
-        () -> {
-          idleAfter(LIMIT.multipliedBy(10), 2);
-          ActorRef<Do> used = actorOf("a");
-          actorOf("b");
-          used.tell(add(0));
-          probe.expectMessage(0L);
-          actorOf("c");
-          assertThat(actorOf("a")).isEqualTo(used);
-        });
+    eventually(() -> {
+      idleAfter(LIMIT.multipliedBy(10), 2);
+      ActorRef<Do> used = actorOf("a");
+      actorOf("b");
+      used.tell(add(0));
+      probe.expectMessage(0L);
+      actorOf("c");
+      assertThat(actorOf("a")).isEqualTo(used);
+    });
   }
 
   @Test
@@ -838,19 +824,17 @@ class SpawnedActorsTest {
                     it -> it));
     ActorRef<Do> actor = kit.spawn(filtered, MailboxSelector.bounded(100));
     Runnable fill = () -> Collections.nCopies(100, filler).forEach(actor::tell);
-    onFiller.set(
-        () -> {
-          fill.run();
-          eventually(() -> assertThat(join(entity().get()).state()).isEqualTo(1));
-          ref("a").tell(add(2));
-        });
+    onFiller.set(() -> {
+      fill.run();
+      eventually(() -> assertThat(join(entity().get()).state()).isEqualTo(1));
+      ref("a").tell(add(2));
+    });
     eventually(() -> assertThat(signals).isNotEmpty());
     ref("a")
-        .tell(
-            sum -> {
-              fill.run();
-              return add(1).apply(sum);
-            });
+        .tell(sum -> {
+          fill.run();
+          return add(1).apply(sum);
+        });
     assertThat(probe.receiveSeveralMessages(2)).containsExactly(1L, 3L);
   }
 
@@ -872,11 +856,10 @@ class SpawnedActorsTest {
         spawn(behavior()),
         () -> {
           WeakReference<Do> command = timedOut(add(1));
-          eventually(
-              () -> {
-                System.gc();
-                assertThat(command.get()).isNull();
-              });
+          eventually(() -> {
+            System.gc();
+            assertThat(command.get()).isNull();
+          });
         });
   }
 
@@ -922,14 +905,13 @@ class SpawnedActorsTest {
         .isEqualTo(4);
     ref("a")
         .tell(
-            effect(
-                sum ->
-                    sum.context.<Do, Long>ask(
-                        Long.class,
-                        ref("b c"),
-                        LIMIT,
-                        to -> other -> other.effect().reply(to, 5L),
-                        (by, error) -> add(by))));
+            effect(sum ->
+                sum.context.<Do, Long>ask(
+                    Long.class,
+                    ref("b c"),
+                    LIMIT,
+                    to -> other -> other.effect().reply(to, 5L),
+                    (by, error) -> add(by))));
     probe.expectMessage(5L);
   }
 }

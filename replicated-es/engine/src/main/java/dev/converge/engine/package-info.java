@@ -4,8 +4,8 @@
  * are passed as arguments.
  *
  * <p>Most users need two classes: {@link dev.converge.engine.fold.EntityModel}, which defines the
- * semantics of events, and {@link dev.converge.engine.internal.replica.EntityReplica}, which holds one
- * entity on one replica. The packages, from the lowest layer up, are:
+ * semantics of events, and {@link dev.converge.engine.internal.replica.EntityReplica}, which holds
+ * one entity on one replica. The packages, from the lowest layer up, are:
  *
  * <ul>
  *   <li>{@link dev.converge.engine.event}: replicated events and their metadata.

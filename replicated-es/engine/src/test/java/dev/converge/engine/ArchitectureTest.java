@@ -72,9 +72,14 @@ class ArchitectureTest {
 
   @Test
   void packagesHaveNoCycles() {
-    slices().matching("dev.converge.engine.(**)").should().beFreeOfCycles()
-        .ignoreDependency(resideInAPackage("..engine.fold"), resideInAPackage("..engine.internal.fold"))
-        .ignoreDependency(resideInAPackage("..engine.testkit"), resideInAPackage("..engine.testkit.internal"))
+    slices()
+        .matching("dev.converge.engine.(**)")
+        .should()
+        .beFreeOfCycles()
+        .ignoreDependency(
+            resideInAPackage("..engine.fold"), resideInAPackage("..engine.internal.fold"))
+        .ignoreDependency(
+            resideInAPackage("..engine.testkit"), resideInAPackage("..engine.testkit.internal"))
         .check(ENGINE);
   }
 }

@@ -1,9 +1,10 @@
 package dev.converge.escrow;
 
 import dev.converge.crdt.internal.InternalApi;
-import dev.converge.entity.internal.escrow.Distribution;
-
 import dev.converge.engine.fold.EventContext;
+import dev.converge.entity.internal.escrow.Distribution;
+import dev.converge.entity.internal.types.AuthorOnNode;
+import dev.converge.entity.internal.types.BuiltInEntity;
 import dev.converge.escrow.EscrowCommand.Acquire;
 import dev.converge.escrow.EscrowCommand.Add;
 import dev.converge.escrow.EscrowCommand.AtNode;
@@ -17,8 +18,6 @@ import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.entity.internal.types.AuthorOnNode;
-import dev.converge.entity.internal.types.BuiltInEntity;
 import java.util.regex.Pattern;
 
 /**
@@ -72,7 +71,7 @@ public final class Escrow extends ReplicatedEntity<EscrowCommand, EscrowEvent, E
 
   /** Returns whether a string has the format of a holder. */
   @InternalApi
-public static boolean isHolder(String name) {
+  public static boolean isHolder(String name) {
     return HOLDER.matcher(name).matches();
   }
 
@@ -82,7 +81,7 @@ public static boolean isHolder(String name) {
 
   /** Returns whether a type is this one, and not a custom one of its name. */
   @InternalApi
-public static boolean is(EntityType<?, ?, ?> type) {
+  public static boolean is(EntityType<?, ?, ?> type) {
     return type.events() == TYPE.events();
   }
 

@@ -1,7 +1,6 @@
 package dev.converge.escrow;
 
 import dev.converge.crdt.internal.InternalApi;
-
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -40,7 +39,7 @@ public record EscrowState(
    * such as a second execution of the same request.
    */
   @InternalApi
-public record Lot(String node, long units, long time) {}
+  public record Lot(String node, long units, long time) {}
 
   /** Copies the collections. */
   public EscrowState {
@@ -67,7 +66,7 @@ public record Lot(String node, long units, long time) {}
 
   /** Returns the units that the nodes can sell together, after they have covered all debts. */
   @InternalApi
-public long free() {
+  public long free() {
     long free = 0;
     for (Map.Entry<String, Long> share : shares.entrySet()) {
       free += Escrow.isNode(share.getKey()) ? share.getValue() : Math.min(0, share.getValue());
@@ -77,7 +76,7 @@ public long free() {
 
   /** Returns the part of a share that is certain when a packed time is final. */
   @InternalApi
-public long spendable(String holder, long finalTime) {
+  public long spendable(String holder, long finalTime) {
     long units = share(holder);
     for (Lot lot : lots) {
       units -= lot.node().equals(holder) && lot.time() > finalTime ? lot.units() : 0;

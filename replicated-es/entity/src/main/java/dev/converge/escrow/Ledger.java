@@ -78,12 +78,11 @@ final class Ledger {
     event.given().forEach((to, units) -> move(from, to, units));
     event
         .covered()
-        .forEach(
-            (debtor, units) -> {
-              move(from, debtor, units);
-              // Another node may have covered the same debt, and the debtor may never return.
-              collect(debtor, units, from);
-            });
+        .forEach((debtor, units) -> {
+          move(from, debtor, units);
+          // Another node may have covered the same debt, and the debtor may never return.
+          collect(debtor, units, from);
+        });
   }
 
   /** Moves at most what a holder has. That depends on the order of events, so it is provisional. */

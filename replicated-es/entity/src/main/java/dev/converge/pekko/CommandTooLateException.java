@@ -15,7 +15,7 @@ public final class CommandTooLateException extends RuntimeException {
   }
 
   @InternalApi
-public CommandTooLateException(String message) {
+  public CommandTooLateException(String message) {
     super(message, null, false, false);
   }
 }

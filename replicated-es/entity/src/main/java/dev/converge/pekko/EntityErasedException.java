@@ -53,11 +53,9 @@ public final class EntityErasedException extends RuntimeException {
     this.node = node;
   }
 
-  /**
-   * Returns the exception that another worker has reported.
-   */
+  /** Returns the exception that another worker has reported. */
   @InternalApi
-public static EntityErasedException relayed(
+  public static EntityErasedException relayed(
       String message, @Nullable Erasure erasure, String node) {
     return new EntityErasedException(erasure, node, message);
   }

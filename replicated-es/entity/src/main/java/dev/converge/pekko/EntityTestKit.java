@@ -1,12 +1,11 @@
 package dev.converge.pekko;
 
+import dev.converge.crdt.internal.Backports;
+import dev.converge.engine.testkit.ReplicatedEntityTestKit;
+import dev.converge.engine.testkit.internal.CommandOutcome;
 import dev.converge.entity.internal.ExampleEntity;
 import dev.converge.entity.internal.KitChecks;
 import dev.converge.entity.internal.StoredStates;
-
-import dev.converge.crdt.internal.Backports;
-import dev.converge.engine.testkit.internal.CommandOutcome;
-import dev.converge.engine.testkit.ReplicatedEntityTestKit;
 import dev.converge.entity.internal.types.NamedRequest;
 import dev.converge.entity.internal.value.Copies;
 import java.util.concurrent.atomic.AtomicLong;

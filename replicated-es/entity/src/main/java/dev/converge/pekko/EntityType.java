@@ -1,16 +1,5 @@
 package dev.converge.pekko;
 
-import dev.converge.entity.internal.EntityLifetime;
-import dev.converge.entity.internal.EntityTimer;
-import dev.converge.entity.internal.ExampleEntity;
-import dev.converge.entity.internal.KitChecks;
-import dev.converge.entity.internal.MigratingCodec;
-import dev.converge.entity.internal.NamedReaction;
-import dev.converge.entity.internal.RevisedStates;
-import dev.converge.entity.internal.SingleWriter;
-import dev.converge.entity.internal.TypeCodecs;
-import dev.converge.entity.internal.TypeOptions;
-
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.Module;
@@ -22,9 +11,19 @@ import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.ModelSource;
 import dev.converge.engine.internal.replica.TimerItem;
+import dev.converge.entity.internal.EntityLifetime;
+import dev.converge.entity.internal.EntityTimer;
+import dev.converge.entity.internal.ExampleEntity;
+import dev.converge.entity.internal.KitChecks;
+import dev.converge.entity.internal.MigratingCodec;
+import dev.converge.entity.internal.NamedReaction;
+import dev.converge.entity.internal.RevisedStates;
+import dev.converge.entity.internal.SingleWriter;
+import dev.converge.entity.internal.TypeCodecs;
 import dev.converge.entity.internal.TypeCodecs.CborEventCodec;
 import dev.converge.entity.internal.TypeCodecs.CborStateCodec;
 import dev.converge.entity.internal.TypeCodecs.EntityClasses;
+import dev.converge.entity.internal.TypeOptions;
 import dev.converge.entity.internal.TypeOptions.Writers;
 import dev.converge.entity.internal.types.CodecSettings;
 import dev.converge.entity.internal.types.ConfiguredEntity;

@@ -17,7 +17,7 @@ public final class PartitionUnavailableException extends EntityUnavailableExcept
   }
 
   @InternalApi
-public PartitionUnavailableException(String message, int partition) {
+  public PartitionUnavailableException(String message, int partition) {
     super(message, null);
     this.partition = partition;
   }

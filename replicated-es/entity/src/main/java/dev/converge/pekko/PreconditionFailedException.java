@@ -20,7 +20,7 @@ public final class PreconditionFailedException extends RuntimeException {
   }
 
   @InternalApi
-public PreconditionFailedException(String message) {
+  public PreconditionFailedException(String message) {
     super(message, null, false, false);
   }
 }

@@ -1,7 +1,5 @@
 package dev.converge.pekko;
 
-import dev.converge.entity.internal.NamedReaction;
-
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
@@ -9,6 +7,7 @@ import dev.converge.engine.fold.Folded;
 import dev.converge.engine.testkit.CommandResult;
 import dev.converge.engine.testkit.ReplicatedEntityTestKit;
 import dev.converge.engine.testkit.TestReplica;
+import dev.converge.entity.internal.NamedReaction;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,7 +1,6 @@
 package dev.converge.pekko;
 
 import dev.converge.crdt.internal.InternalApi;
-
 import dev.converge.engine.event.OriginId;
 
 /**
@@ -23,7 +22,7 @@ public final class RequestReusedException extends RuntimeException {
   }
 
   @InternalApi
-public RequestReusedException(String message) {
+  public RequestReusedException(String message) {
     super(message, null, false, false);
   }
 }

@@ -23,7 +23,7 @@ public final class StaleContextException extends CommandRefusedException {
   }
 
   @InternalApi
-public StaleContextException(String message) {
+  public StaleContextException(String message) {
     super("stale-context", message);
   }
 }

@@ -1,12 +1,11 @@
 package dev.converge.pekko;
 
-import dev.converge.entity.internal.KitChecks;
-import dev.converge.entity.internal.StoredStates;
-
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.internal.fold.NaiveFold;
+import dev.converge.entity.internal.KitChecks;
+import dev.converge.entity.internal.StoredStates;
 import dev.converge.entity.internal.codec.FixtureFile;
 import dev.converge.entity.internal.codec.FixtureFile.Step;
 import dev.converge.entity.internal.types.WireException;

@@ -1,9 +1,8 @@
 package dev.converge.telemetry;
 
-import dev.converge.crdt.internal.InternalApi;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.node.json.Json;
 import java.time.Instant;
 import java.util.Locale;
@@ -82,7 +81,7 @@ public record Reading(
   }
 
   @InternalApi
-public static void require(boolean holds, String rule) {
+  public static void require(boolean holds, String rule) {
     if (!holds) {
       throw new IllegalArgumentException(rule);
     }
@@ -117,7 +116,7 @@ public static void require(boolean holds, String rule) {
   }
 
   @InternalApi
-public Reading migrated(ObjectNode next) {
+  public Reading migrated(ObjectNode next) {
     return new Reading(
         run, sequence, eventId, timestamp, clock, kind, type, schemaVersion + 1, next);
   }
@@ -151,12 +150,12 @@ public Reading migrated(ObjectNode next) {
   }
 
   @InternalApi
-public static String word(Enum<?> constant) {
+  public static String word(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT);
   }
 
   @InternalApi
-public static <E extends Enum<E>> E constant(Class<E> type, String word) {
+  public static <E extends Enum<E>> E constant(Class<E> type, String word) {
     return Enum.valueOf(type, word.toUpperCase(Locale.ROOT));
   }
 }

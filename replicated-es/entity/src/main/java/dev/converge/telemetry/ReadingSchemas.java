@@ -1,8 +1,7 @@
 package dev.converge.telemetry;
 
-import dev.converge.crdt.internal.InternalApi;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.crdt.internal.InternalApi;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
@@ -23,7 +22,7 @@ public final class ReadingSchemas {
   private final Map<String, Schema> types;
 
   @InternalApi
-public record Schema(
+  public record Schema(
       int version,
       Set<String> fields,
       Map<Integer, UnaryOperator<ObjectNode>> migrations,
@@ -83,7 +82,7 @@ public record Schema(
   }
 
   @InternalApi
-public @Nullable Schema find(String type) {
+  public @Nullable Schema find(String type) {
     return types.get(type);
   }
 

@@ -59,11 +59,10 @@ final class SeenSequences {
 
   ArrayNode json() {
     ArrayNode json = Json.array();
-    runs.forEach(
-        (run, ranges) -> {
-          ArrayNode pairs = json.addObject().put("run", run.toString()).putArray("ranges");
-          ranges.forEach((first, last) -> pairs.addArray().add(first).add(last));
-        });
+    runs.forEach((run, ranges) -> {
+      ArrayNode pairs = json.addObject().put("run", run.toString()).putArray("ranges");
+      ranges.forEach((first, last) -> pairs.addArray().add(first).add(last));
+    });
     return json;
   }
 

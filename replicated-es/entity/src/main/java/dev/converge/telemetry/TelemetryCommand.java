@@ -1,7 +1,6 @@
 package dev.converge.telemetry;
 
 import dev.converge.entity.internal.telemetry.Segment;
-
 import java.util.UUID;
 
 /** A command to a telemetry entity. */

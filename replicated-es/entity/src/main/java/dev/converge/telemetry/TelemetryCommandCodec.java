@@ -1,9 +1,8 @@
 package dev.converge.telemetry;
 
 import dev.converge.entity.internal.telemetry.Segment;
-
-import dev.converge.pekko.EventCodec;
 import dev.converge.entity.internal.types.WireException;
+import dev.converge.pekko.EventCodec;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.UUID;

@@ -1,15 +1,14 @@
 package dev.converge.telemetry;
 
-import dev.converge.entity.internal.telemetry.Segment;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.engine.fold.EventContext;
-import dev.converge.node.json.BadInputException;
 import dev.converge.entity.internal.json.Numbers;
+import dev.converge.entity.internal.telemetry.Segment;
+import dev.converge.entity.internal.value.BuiltInCode;
+import dev.converge.node.json.BadInputException;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.entity.internal.value.BuiltInCode;
 import java.util.List;
 
 /** The telemetry of one device. The readings stay in the events; the state only summarizes them. */

@@ -1,8 +1,7 @@
 package dev.converge.telemetry;
 
-import dev.converge.entity.internal.telemetry.Segment;
-
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.entity.internal.telemetry.Segment;
 import java.util.UUID;
 
 /** An event of a telemetry entity. */

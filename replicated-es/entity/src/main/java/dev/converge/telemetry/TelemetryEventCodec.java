@@ -1,15 +1,14 @@
 package dev.converge.telemetry;
 
-import dev.converge.entity.internal.telemetry.Segment;
-
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.binary.DecodingException;
 import dev.converge.crdt.binary.DecodingLimits;
+import dev.converge.entity.internal.telemetry.Segment;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EventCodec;
-import dev.converge.entity.internal.types.WireException;
 import java.util.UUID;
 
 /** The bytes of telemetry events: a tag, then a segment or a removal. */

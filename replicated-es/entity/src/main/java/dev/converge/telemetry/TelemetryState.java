@@ -1,9 +1,9 @@
 package dev.converge.telemetry;
 
-import dev.converge.node.json.Json;
-import dev.converge.pekko.StateCodec;
 import dev.converge.entity.internal.types.WireException;
 import dev.converge.entity.internal.value.BuiltInCode;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.StateCodec;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

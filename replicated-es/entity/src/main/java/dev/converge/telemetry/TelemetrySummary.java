@@ -116,17 +116,15 @@ public final class TelemetrySummary {
 
   /** Drops the additions that another replica has seen and no longer has. */
   public void mergeRemovals(TelemetrySummary other) {
-    ids.replaceAll(
-        (id, before) -> {
-          Map<UUID, Long> tags = new TreeMap<>(before);
-          Map<UUID, Long> theirs = other.ids.getOrDefault(id, Collections.emptyMap());
-          tags.entrySet()
-              .removeIf(
-                  tag ->
-                      !theirs.containsKey(tag.getKey())
-                          && other.seen.covers(tag.getKey(), tag.getValue(), tag.getValue()));
-          return tags;
-        });
+    ids.replaceAll((id, before) -> {
+      Map<UUID, Long> tags = new TreeMap<>(before);
+      Map<UUID, Long> theirs = other.ids.getOrDefault(id, Collections.emptyMap());
+      tags.entrySet()
+          .removeIf(tag ->
+              !theirs.containsKey(tag.getKey())
+                  && other.seen.covers(tag.getKey(), tag.getValue(), tag.getValue()));
+      return tags;
+    });
     ids.values().removeIf(Map::isEmpty);
   }
 
@@ -176,13 +174,12 @@ public final class TelemetrySummary {
   public ObjectNode json() {
     ObjectNode json = Json.object().put("count", count);
     ArrayNode byType = json.putArray("types");
-    types.forEach(
-        (type, of) ->
-            byType
-                .addObject()
-                .put("type", type)
-                .put("count", of.count())
-                .set("latest", of.latest().json()));
+    types.forEach((type, of) ->
+        byType
+            .addObject()
+            .put("type", type)
+            .put("count", of.count())
+            .set("latest", of.latest().json()));
     ObjectNode active = json.putObject("ids");
     ids.keySet().forEach(id -> active.set(id.toString(), tags(id)));
     return json.set("runs", seen.json());

@@ -1,13 +1,12 @@
 package dev.converge.telemetry;
 
-import dev.converge.entity.internal.telemetry.Segment;
-
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.entity.internal.BuiltInTypes;
+import dev.converge.entity.internal.telemetry.Segment;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
-import dev.converge.entity.internal.BuiltInTypes;
 import dev.converge.pekko.EntityType;
 import java.util.Arrays;
 import java.util.Base64;

@@ -1,7 +1,5 @@
 package dev.converge.escrow;
 
-import dev.converge.entity.internal.escrow.Distribution;
-
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
@@ -13,11 +11,12 @@ import dev.converge.engine.internal.fold.FoldCheckpoint;
 import dev.converge.engine.internal.fold.FoldOptions;
 import dev.converge.engine.internal.replica.EntityReplica;
 import dev.converge.engine.internal.sync.SyncLimits;
+import dev.converge.entity.internal.escrow.Distribution;
+import dev.converge.entity.internal.types.AuthorOnNode;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.entity.internal.types.AuthorOnNode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -34,7 +34,8 @@ class EntityModuleTest {
                 "com.fasterxml.jackson..",
                 "dev.converge.crdt..",
                 "dev.converge.engine..",
-                "dev.converge.entity..", "dev.converge.escrow",
+                "dev.converge.entity..",
+                "dev.converge.escrow",
                 "dev.converge.pekko..",
                 "dev.converge.telemetry",
                 "dev.converge.node.."))

@@ -33,10 +33,8 @@ class RenamedFieldsTest {
 
   @Test
   void aRenamedNumberInAListOfAState() {
-    assertThatThrownBy(
-            () ->
-                StateCodec.cbor(Order.class)
-                    .decode(stored(Map.of("lines", List.of(Map.of("by", 1))))))
+    assertThatThrownBy(() ->
+            StateCodec.cbor(Order.class).decode(stored(Map.of("lines", List.of(Map.of("by", 1))))))
         .hasMessageEndingWith(
             "the field 'lines/0/amount' has no value; the encoded fields are [by]");
   }

@@ -12,8 +12,8 @@ import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
-import dev.converge.engine.internal.fold.FoldOptions;
 import dev.converge.engine.fold.Folded;
+import dev.converge.engine.internal.fold.FoldOptions;
 import dev.converge.engine.internal.fold.IndexedFold;
 import dev.converge.engine.internal.fold.NaiveFold;
 import dev.converge.engine.testkit.internal.RandomHistories;
@@ -154,12 +154,11 @@ class SetAsideStatesTest {
     IndexedFold<StringJoiner, String> fold = new IndexedFold<>(opaque);
     prepare.accept(fold);
     fold.eviction()
-        .rebuildWith(
-            (VersionVector dots, Consumer<IndexedFold<StringJoiner, String>> next) -> {
-              onJournal.run();
-              var wanted = events.stream().filter(it -> dots.contains(it.dot())).toList();
-              return streamed(wanted, next, onJournal);
-            });
+        .rebuildWith((VersionVector dots, Consumer<IndexedFold<StringJoiner, String>> next) -> {
+          onJournal.run();
+          var wanted = events.stream().filter(it -> dots.contains(it.dot())).toList();
+          return streamed(wanted, next, onJournal);
+        });
     for (ReplicatedEvent<String> event : events) {
       fold.insert(List.of(event));
       fold.eviction().evict(1);

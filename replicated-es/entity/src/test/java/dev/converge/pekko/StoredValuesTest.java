@@ -1,11 +1,10 @@
 package dev.converge.pekko;
 
-import dev.converge.entity.internal.StoredStates;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import dev.converge.entity.internal.StoredStates;
 import dev.converge.entity.internal.types.WireException;
 import java.math.BigDecimal;
 import java.util.ArrayList;

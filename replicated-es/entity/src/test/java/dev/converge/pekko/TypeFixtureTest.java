@@ -146,9 +146,8 @@ class TypeFixtureTest {
             .type(Booked.class)
             .withUpcaster(
                 1,
-                Upcaster.json(
-                    json ->
-                        ((ObjectNode) json).set("amount", ((ObjectNode) json).remove("cents"))));
+                Upcaster.json(json ->
+                    ((ObjectNode) json).set("amount", ((ObjectNode) json).remove("cents"))));
     assertRejected(upcasting, "Booked.cents", "upcaster");
 
     ledger.schemaVersion = 2;

@@ -1,12 +1,11 @@
 package dev.converge.telemetry;
 
-import dev.converge.entity.internal.telemetry.ReadingMigrator;
-import dev.converge.entity.internal.telemetry.Segment;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.entity.internal.telemetry.ReadingMigrator;
+import dev.converge.entity.internal.telemetry.Segment;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.Effect;
 import java.io.ByteArrayOutputStream;

@@ -1,46 +1,44 @@
 package dev.converge.pekko;
 
+import com.typesafe.config.Config;
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.internal.InternalApi;
+import dev.converge.engine.internal.membership.Lineage;
 import dev.converge.entity.internal.DefaultLevels;
 import dev.converge.entity.internal.StateHash;
+import dev.converge.entity.internal.types.Keys;
+import dev.converge.pekko.batch.Batch;
+import dev.converge.pekko.batch.BatchRefusedException;
 import dev.converge.replica.NodeParts;
 import dev.converge.replica.Partitions;
 import dev.converge.replica.SharedResources;
+import dev.converge.replica.entity.EntityEnvironment;
+import dev.converge.replica.entity.EntityResources;
+import dev.converge.replica.entity.EntityRuntime;
+import dev.converge.replica.entity.LocalBatch;
+import dev.converge.replica.entity.StateReader;
+import dev.converge.replica.entity.repair.EntityMaintenance;
+import dev.converge.replica.escrow.EscrowStatus;
 import dev.converge.replica.hosting.EntityPlacement;
 import dev.converge.replica.hosting.NodeHooks;
 import dev.converge.replica.hosting.PartitionEntities;
 import dev.converge.replica.hosting.PartitionView;
 import dev.converge.replica.hosting.RoutedEntities;
-import dev.converge.replica.lifecycle.Replication;
-import dev.converge.replica.region.RegionEntities;
-
-import dev.converge.crdt.internal.InternalApi;
-
-import com.typesafe.config.Config;
-import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.engine.internal.membership.Lineage;
-import dev.converge.pekko.batch.Batch;
-import dev.converge.pekko.batch.BatchRefusedException;
-import dev.converge.replica.entity.EntityEnvironment;
-import dev.converge.replica.entity.EntityResources;
-import dev.converge.replica.entity.EntityRuntime;
-import dev.converge.replica.escrow.EscrowStatus;
-import dev.converge.replica.entity.LocalBatch;
-import dev.converge.replica.entity.StateReader;
-import dev.converge.replica.entity.repair.EntityMaintenance;
 import dev.converge.replica.journal.JournalBinding;
 import dev.converge.replica.journal.JournalDatabase;
 import dev.converge.replica.journal.history.StoredSnapshot;
+import dev.converge.replica.lifecycle.Replication;
 import dev.converge.replica.memory.MemoryBudget;
 import dev.converge.replica.merge.IdMerge;
 import dev.converge.replica.merge.MergedStatus;
 import dev.converge.replica.partition.PartitionId;
 import dev.converge.replica.partition.PartitionLayout;
+import dev.converge.replica.region.RegionEntities;
 import dev.converge.replica.remote.Region;
 import dev.converge.replica.replication.ReplicaState.Frontier;
 import dev.converge.replica.threads.Backlog;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -150,11 +148,9 @@ public final class Entities {
     return new Entities(system, parts, types, settings);
   }
 
-  /**
-   * Hosts the entities of one partition. Blocks briefly on the database.
-   */
+  /** Hosts the entities of one partition. Blocks briefly on the database. */
   @InternalApi
-public static Entities ofPartition(
+  public static Entities ofPartition(
       ActorSystem<?> system,
       JournalDatabase database,
       NodeParts parts,
@@ -185,11 +181,9 @@ public static Entities ofPartition(
                         PartitionEntities::startHooks)));
   }
 
-  /**
-   * Returns the entities of all partitions of a node, each of which hosts {@code types}.
-   */
+  /** Returns the entities of all partitions of a node, each of which hosts {@code types}. */
   @InternalApi
-public static Entities across(
+  public static Entities across(
       Partitions partitions, Collection<? extends EntityType<?, ?, ?>> types) {
     return new Entities(
         types,
@@ -207,7 +201,7 @@ public static Entities across(
    * @throws IllegalArgumentException if the commands or states of a type cannot be sent
    */
   @InternalApi
-public static Entities ofRegion(
+  public static Entities ofRegion(
       Partitions partitions,
       Collection<? extends EntityType<?, ?, ?>> types,
       Duration askTimeout,
@@ -270,7 +264,7 @@ public static Entities ofRegion(
 
   /** Returns the partition, for the operations that exist only within one. */
   @InternalApi
-public PartitionEntities own() {
+  public PartitionEntities own() {
     if (placement instanceof PartitionEntities own) {
       return own;
     }
@@ -309,11 +303,9 @@ public PartitionEntities own() {
         () -> PartitionView.all(placement.spanning(prefix).stream().map(call)));
   }
 
-  /**
-   * Returns the partitions that these entities span; empty if they are those of one partition.
-   */
+  /** Returns the partitions that these entities span; empty if they are those of one partition. */
   @InternalApi
-public Optional<Partitions> partitions() {
+  public Optional<Partitions> partitions() {
     return placement.partitions();
   }
 
@@ -323,16 +315,14 @@ public Optional<Partitions> partitions() {
    * waiting for that code.
    */
   @InternalApi
-public Entities hostedHere() {
+  public Entities hostedHere() {
     EntityPlacement here = placement.hostedHere();
     return here == placement ? this : new Entities(types.values(), _ -> here);
   }
 
-  /**
-   * Returns the hosted types by name, in ascending order.
-   */
+  /** Returns the hosted types by name, in ascending order. */
   @InternalApi
-public Map<String, EntityType<?, ?, ?>> hostedTypes() {
+  public Map<String, EntityType<?, ?, ?>> hostedTypes() {
     return Collections.unmodifiableMap(types);
   }
 
@@ -341,11 +331,9 @@ public Map<String, EntityType<?, ?, ?>> hostedTypes() {
     return placement.names();
   }
 
-  /**
-   * Returns the lineage of a partition, if it is open in this process.
-   */
+  /** Returns the lineage of a partition, if it is open in this process. */
   @InternalApi
-public Optional<Lineage> lineage(int partition) {
+  public Optional<Lineage> lineage(int partition) {
     return placement instanceof PartitionEntities only
         ? Optional.of(only.log().lineage())
         : partitions().flatMap(all -> all.find(partition)).map(it -> it.database().lineage());
@@ -380,26 +368,25 @@ public Optional<Lineage> lineage(int partition) {
     }
     RunOptions resolved = options.withLevel(level);
     return EntityPlacement.staged(() -> placement.run(parts, resolved))
-        .handle(
-            (outcome, error) -> {
-              if (error != null) {
-                Throwable cause = unwrapped(error);
-                throw new CompletionException(
-                    cause instanceof WriteOutcomeUnknownException
-                        ? new WriteOutcomeUnknownException(
-                            String.valueOf(cause.getMessage()), options.request(), cause.getCause())
-                        : cause);
-              }
-              if (outcome.late() != null) {
-                throw new WriteLevelNotReachedException(outcome.late(), outcome.answers().get(0));
-              }
-              return new Batch.Result(outcome.answers());
-            });
+        .handle((outcome, error) -> {
+          if (error != null) {
+            Throwable cause = unwrapped(error);
+            throw new CompletionException(
+                cause instanceof WriteOutcomeUnknownException
+                    ? new WriteOutcomeUnknownException(
+                        String.valueOf(cause.getMessage()), options.request(), cause.getCause())
+                    : cause);
+          }
+          if (outcome.late() != null) {
+            throw new WriteLevelNotReachedException(outcome.late(), outcome.answers().get(0));
+          }
+          return new Batch.Result(outcome.answers());
+        });
   }
 
   /** An unavailable part says nothing about earlier attempts, so it is no refusal. */
   @InternalApi
-public static Throwable unwrapped(Throwable error) {
+  public static Throwable unwrapped(Throwable error) {
     Throwable cause = Failures.cause(error);
     return cause instanceof BatchRefusedException refused
             && refused.getCause() instanceof EntityUnavailableException unavailable
@@ -412,7 +399,7 @@ public static Throwable unwrapped(Throwable error) {
    * of one partition do not know the layout, so their caller must compare the partition keys.
    */
   @InternalApi
-public CompletionStage<LocalBatch.Outcome> runHere(List<LocalBatch.Part<?, ?, ?>> batch) {
+  public CompletionStage<LocalBatch.Outcome> runHere(List<LocalBatch.Part<?, ?, ?>> batch) {
     checkBatch(batch.stream().map(LocalBatch.Part::key).toList());
     return EntityPlacement.staged(() -> placement.runHere(batch));
   }
@@ -522,7 +509,7 @@ public CompletionStage<LocalBatch.Outcome> runHere(List<LocalBatch.Part<?, ?, ?>
    * once, so that several can overlap.
    */
   @InternalApi
-public <S> Supplier<Optional<S>> peekLater(EntityType<?, ?, S> type, String id) {
+  public <S> Supplier<Optional<S>> peekLater(EntityType<?, ?, S> type, String id) {
     requireHosted(type);
     return placement.at(id).peek(type, id);
   }
@@ -533,7 +520,7 @@ public <S> Supplier<Optional<S>> peekLater(EntityType<?, ?, S> type, String id) 
    * @throws IllegalStateException if the entities span several partitions
    */
   @InternalApi
-public StateReader stateReader() {
+  public StateReader stateReader() {
     return own().hosting().stateReader();
   }
 
@@ -542,11 +529,9 @@ public StateReader stateReader() {
     return PartitionView.await(isErasedAsync(type, id));
   }
 
-  /**
-   * Works like {@link #isErased}, but does not block on a worker.
-   */
+  /** Works like {@link #isErased}, but does not block on a worker. */
   @InternalApi
-public CompletionStage<Boolean> isErasedAsync(EntityType<?, ?, ?> type, String id) {
+  public CompletionStage<Boolean> isErasedAsync(EntityType<?, ?, ?> type, String id) {
     return EntityPlacement.staged(() -> placement.at(id).isErased(type, id));
   }
 
@@ -565,19 +550,16 @@ public CompletionStage<Boolean> isErasedAsync(EntityType<?, ?, ?> type, String i
     return PartitionView.await(conflictedAsync());
   }
 
-  /**
-   * Works like {@link #conflicted}, but does not block on a worker.
-   */
+  /** Works like {@link #conflicted}, but does not block on a worker. */
   @InternalApi
-public CompletionStage<List<EntityKey>> conflictedAsync() {
+  public CompletionStage<List<EntityKey>> conflictedAsync() {
     return all("", PartitionView::conflicted)
-        .thenApply(
-            all ->
-                all.stream()
-                    .flatMap(List::stream)
-                    .map(key -> new EntityKey(Keys.typeOf(key), Keys.idOf(key)))
-                    .sorted()
-                    .toList());
+        .thenApply(all ->
+            all.stream()
+                .flatMap(List::stream)
+                .map(key -> new EntityKey(Keys.typeOf(key), Keys.idOf(key)))
+                .sorted()
+                .toList());
   }
 
   /** Returns the feed of all final events of all entities, in one total order. */
@@ -613,17 +595,15 @@ public CompletionStage<List<EntityKey>> conflictedAsync() {
    * partitions that have any. Does not access the database.
    */
   @InternalApi
-public Map<String, Integer> setAside() {
+  public Map<String, Integer> setAside() {
     Map<String, Integer> all = new TreeMap<>();
     placement.open().forEach(partition -> all.putAll(partition.hosting().setAside()));
     return all;
   }
 
-  /**
-   * Returns the status of the escrows of the open partitions. Does not access the database.
-   */
+  /** Returns the status of the escrows of the open partitions. Does not access the database. */
   @InternalApi
-public EscrowStatus escrows() {
+  public EscrowStatus escrows() {
     return placement.open().stream()
         .map(partition -> partition.hosting().escrowStatus())
         .reduce(EscrowStatus.NONE, EscrowStatus::plus);
@@ -682,13 +662,13 @@ public EscrowStatus escrows() {
 
   /** See {@link EntityMaintenance#exchangeTypes}. */
   @InternalApi
-public CompletionStage<Void> exchangeTypes() {
+  public CompletionStage<Void> exchangeTypes() {
     return own().care().exchangeTypes();
   }
 
   /** See {@link EntityMaintenance#compareBatch}. */
   @InternalApi
-public CompletionStage<Void> compareBatch() {
+  public CompletionStage<Void> compareBatch() {
     return own().care().compareBatch();
   }
 
@@ -718,25 +698,25 @@ public CompletionStage<Void> compareBatch() {
    * @throws IllegalStateException if the entities span several partitions
    */
   @InternalApi
-public boolean isAgreed(String type) {
+  public boolean isAgreed(String type) {
     return own().care().isAgreed(type);
   }
 
   /** See {@link EntityMaintenance#snapshotOfAll}. */
   @InternalApi
-public Optional<StoredSnapshot> snapshotOfAll(String key, Frontier frontier) {
+  public Optional<StoredSnapshot> snapshotOfAll(String key, Frontier frontier) {
     return own().care().snapshotOfAll(key, frontier);
   }
 
   /** See {@link EntityMaintenance#usesContext}. */
   @InternalApi
-public boolean usesContext(String key) {
+  public boolean usesContext(String key) {
     return own().care().usesContext(key);
   }
 
   /** See {@link EntityMaintenance#mayCompactTo}. */
   @InternalApi
-public boolean mayCompactTo(String key, StoredSnapshot checkpoint) {
+  public boolean mayCompactTo(String key, StoredSnapshot checkpoint) {
     return own().care().mayCompactTo(key, checkpoint);
   }
 

@@ -1,38 +1,36 @@
 package dev.converge.pekko;
 
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.internal.InternalApi;
+import dev.converge.entity.internal.types.Keys;
+import dev.converge.pekko.TypesStatus.Difference;
+import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.replica.NodeParts;
 import dev.converge.replica.Partitions;
+import dev.converge.replica.entity.EntityRuntime;
+import dev.converge.replica.entity.repair.EntityMaintenance;
 import dev.converge.replica.feed.FeedPageBudget;
 import dev.converge.replica.feed.FeedPageBuilder;
+import dev.converge.replica.feed.FeedPageBuilder.Failed;
+import dev.converge.replica.feed.FeedPageBuilder.Lookup;
+import dev.converge.replica.feed.FeedPageBuilder.NotHosted;
+import dev.converge.replica.feed.FeedPageBuilder.Wanted;
 import dev.converge.replica.feed.FeedReaders;
 import dev.converge.replica.feed.FeedReplica;
 import dev.converge.replica.feed.FeedSource;
 import dev.converge.replica.feed.FirstStatesReader;
 import dev.converge.replica.feed.MergedFeed;
 import dev.converge.replica.feed.ReplicaFeed;
-import dev.converge.replica.region.PartitionCalls;
-import dev.converge.replica.region.RegionFeed;
-
-import dev.converge.crdt.internal.InternalApi;
-
-import dev.converge.crdt.clock.Dot;
-import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.replica.feed.FeedPageBuilder.Failed;
-import dev.converge.replica.feed.FeedPageBuilder.Lookup;
-import dev.converge.replica.feed.FeedPageBuilder.NotHosted;
-import dev.converge.replica.feed.FeedPageBuilder.Wanted;
-import dev.converge.pekko.TypesStatus.Difference;
-import dev.converge.replica.entity.EntityRuntime;
-import dev.converge.replica.entity.repair.EntityMaintenance;
-import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.replica.feed.rows.FinalRows;
 import dev.converge.replica.feed.rows.FinalRows.FinalRow;
 import dev.converge.replica.feed.rows.LowestFinalTime;
 import dev.converge.replica.feed.rows.MergedRows;
 import dev.converge.replica.feed.rows.WholeBatches;
+import dev.converge.replica.region.PartitionCalls;
+import dev.converge.replica.region.RegionFeed;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.wire.BatchMark;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LogEntry;
@@ -164,7 +162,7 @@ public final class FinalFeed {
   }
 
   @InternalApi
-public FinalFeed(
+  public FinalFeed(
       NodeParts parts,
       Map<String, EntityType<?, ?, ?>> types,
       EntityRuntime hosting,
@@ -182,7 +180,7 @@ public FinalFeed(
   }
 
   @InternalApi
-public FeedReaders readers() {
+  public FeedReaders readers() {
     return readers;
   }
 
@@ -195,13 +193,13 @@ public FeedReaders readers() {
 
   /** Creates the feed of a worker's region. Call it once for a worker. */
   @InternalApi
-public static FinalFeed ofRegion(PartitionCalls calls) {
+  public static FinalFeed ofRegion(PartitionCalls calls) {
     return new FinalFeed(RegionFeed.of(calls));
   }
 
   /** Returns the source of a feed that a partition's own entities have created. */
   @InternalApi
-public ReplicaFeed replica() {
+  public ReplicaFeed replica() {
     return (ReplicaFeed) source;
   }
 
@@ -302,22 +300,20 @@ public ReplicaFeed replica() {
     return source
         .rows(from, limit)
         .thenCompose(rows -> withWholeBatches(from, rows))
-        .thenCompose(
-            batch -> {
-              FinalRows.Page page = batch.page();
-              List<Wanted> all = wanted(page, filter);
-              List<Wanted> wanted = FeedPageBudget.fitting(all, needsStates);
-              Map<EntityKey, CompletableFuture<Lookup>> lookups =
-                  lookUp(wanted, batch.replicaOf(), needsStates);
-              FeedPageBuilder builder = new FeedPageBuilder(from, page, reportsUnreadable);
-              return CompletableFuture.allOf(lookups.values().toArray(CompletableFuture<?>[]::new))
-                  .thenApply(
-                      _ -> {
-                        Function<Wanted, Lookup> found =
-                            one -> Objects.requireNonNull(lookups.get(one.entity())).join();
-                        return builder.build(all, wanted.size(), found);
-                      });
-            });
+        .thenCompose(batch -> {
+          FinalRows.Page page = batch.page();
+          List<Wanted> all = wanted(page, filter);
+          List<Wanted> wanted = FeedPageBudget.fitting(all, needsStates);
+          Map<EntityKey, CompletableFuture<Lookup>> lookups =
+              lookUp(wanted, batch.replicaOf(), needsStates);
+          FeedPageBuilder builder = new FeedPageBuilder(from, page, reportsUnreadable);
+          return CompletableFuture.allOf(lookups.values().toArray(CompletableFuture<?>[]::new))
+              .thenApply(_ -> {
+                Function<Wanted, Lookup> found =
+                    one -> Objects.requireNonNull(lookups.get(one.entity())).join();
+                return builder.build(all, wanted.size(), found);
+              });
+        });
   }
 
   private CompletionStage<FeedSource.Batch> withWholeBatches(
@@ -352,26 +348,25 @@ public ReplicaFeed replica() {
     Map<EntityKey, CompletableFuture<Lookup>> lookups = new HashMap<>();
     FeedPageBudget budget = new FeedPageBudget(needsStates, FeedPageBudget.timer());
     Set<EntityKey> required = FeedPageBudget.required(wanted);
-    dots.forEach(
-        (entity, events) -> {
-          String key = Keys.key(entity.type(), entity.id());
-          FeedReplica replica = replicaOf.apply(entity.id());
-          CompletionStage<Lookup> lookup =
-              !replica.isHosted(entity.type())
-                  ? elsewhere
-                      .computeIfAbsent(entity.type(), type -> mayBeElsewhere(replica, type))
-                      .thenApply(NotHosted::new)
-                  : budget.lookUp(
-                      required.contains(entity),
-                      () -> replica.lookUp(entity.type(), key, events, needsStates));
-          CompletableFuture<Lookup> result =
-              lookup
-                  .exceptionally(error -> new Failed(Failures.cause(error)))
-                  .thenCompose(found -> replica.unlessErased(key, found))
-                  .exceptionally(error -> new Failed(Failures.cause(error)))
-                  .toCompletableFuture();
-          lookups.put(entity, result);
-        });
+    dots.forEach((entity, events) -> {
+      String key = Keys.key(entity.type(), entity.id());
+      FeedReplica replica = replicaOf.apply(entity.id());
+      CompletionStage<Lookup> lookup =
+          !replica.isHosted(entity.type())
+              ? elsewhere
+                  .computeIfAbsent(entity.type(), type -> mayBeElsewhere(replica, type))
+                  .thenApply(NotHosted::new)
+              : budget.lookUp(
+                  required.contains(entity),
+                  () -> replica.lookUp(entity.type(), key, events, needsStates));
+      CompletableFuture<Lookup> result =
+          lookup
+              .exceptionally(error -> new Failed(Failures.cause(error)))
+              .thenCompose(found -> replica.unlessErased(key, found))
+              .exceptionally(error -> new Failed(Failures.cause(error)))
+              .toCompletableFuture();
+      lookups.put(entity, result);
+    });
     return lookups;
   }
 
@@ -414,19 +409,15 @@ public ReplicaFeed replica() {
     return source.moved();
   }
 
-  /**
-   * Returns the operations that the read journal needs in addition.
-   */
+  /** Returns the operations that the read journal needs in addition. */
   @InternalApi
-public Control control() {
+  public Control control() {
     return new Control(source);
   }
 
-  /**
-   * Finality and compaction, for a reader that wants only some entities. Nothing blocks.
-   */
+  /** Finality and compaction, for a reader that wants only some entities. Nothing blocks. */
   @InternalApi
-public static final class Control {
+  public static final class Control {
     private static final int KEYS = 200;
 
     private final FeedSource source;
@@ -454,12 +445,11 @@ public static final class Control {
     public CompletionStage<Boolean> makeFinal(HybridTimestamp time) {
       return source
           .progress()
-          .thenApply(
-              all -> {
-                var late = all.stream().filter(one -> one.finalTime().compareTo(time) < 0).toList();
-                late.forEach(one -> one.requestFinality(time));
-                return late.isEmpty();
-              });
+          .thenApply(all -> {
+            var late = all.stream().filter(one -> one.finalTime().compareTo(time) < 0).toList();
+            late.forEach(one -> one.requestFinality(time));
+            return late.isEmpty();
+          });
     }
 
     /**
@@ -468,20 +458,19 @@ public static final class Control {
      */
     public CompletionStage<Void> requireEventsAfter(
         HybridTimestamp time, String type, Predicate<EntityKey> wanted) {
-      return source.withReplicas(
-          all -> {
-            CompletionStage<Void> done = CompletableFuture.allOf();
-            for (FeedReplica replica : all) {
-              Consumer<String> check =
-                  key -> {
-                    if (wanted.test(new EntityKey(type, Keys.idOf(key)))) {
-                      replica.stateAt(key, time);
-                    }
-                  };
-              done = done.thenCompose(_ -> eachKey(replica, Keys.key(type, ""), "", check));
-            }
-            return done;
-          });
+      return source.withReplicas(all -> {
+        CompletionStage<Void> done = CompletableFuture.allOf();
+        for (FeedReplica replica : all) {
+          Consumer<String> check =
+              key -> {
+                if (wanted.test(new EntityKey(type, Keys.idOf(key)))) {
+                  replica.stateAt(key, time);
+                }
+              };
+          done = done.thenCompose(_ -> eachKey(replica, Keys.key(type, ""), "", check));
+        }
+        return done;
+      });
     }
 
     private static CompletionStage<Void> eachKey(
@@ -493,11 +482,10 @@ public static final class Control {
                 return keys;
               },
               replica.blocking())
-          .thenCompose(
-              keys ->
-                  keys.size() < KEYS
-                      ? CompletableFuture.allOf()
-                      : eachKey(replica, prefix, keys.get(KEYS - 1), action));
+          .thenCompose(keys ->
+              keys.size() < KEYS
+                  ? CompletableFuture.allOf()
+                  : eachKey(replica, prefix, keys.get(KEYS - 1), action));
     }
   }
 }

@@ -145,10 +145,8 @@ public final class NodeClock implements HybridClock {
     long wall = trustedMillis();
     long more = count - 1L;
     HybridLogicalClock after =
-        clock.updateAndGet(
-            c ->
-                new HybridLogicalClock(
-                    HybridTimestamp.ofPacked(c.tick(wall).last().packed() + more)));
+        clock.updateAndGet(c ->
+            new HybridLogicalClock(HybridTimestamp.ofPacked(c.tick(wall).last().packed() + more)));
     return HybridTimestamp.ofPacked(after.last().packed() - more);
   }
 

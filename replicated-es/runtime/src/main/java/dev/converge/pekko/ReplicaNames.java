@@ -1,9 +1,8 @@
 package dev.converge.pekko;
 
-import dev.converge.crdt.internal.InternalApi;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.replica.partition.PartitionReplicas;
 import java.util.Collection;
 import java.util.List;
@@ -29,7 +28,7 @@ public final class ReplicaNames {
   }
 
   @InternalApi
-public ReplicaNames(Collection<ReplicaId> known, int partitions) {
+  public ReplicaNames(Collection<ReplicaId> known, int partitions) {
     this.known = new ConcurrentSkipListSet<>(known);
     this.partitions = partitions;
   }
@@ -43,13 +42,13 @@ public ReplicaNames(Collection<ReplicaId> known, int partitions) {
 
   /** Returns the registered replicas, in order. */
   @InternalApi
-public List<ReplicaId> known() {
+  public List<ReplicaId> known() {
     return List.copyOf(known);
   }
 
   /** Registers all present and future replicas with {@code follower} as well. */
   @InternalApi
-public void shareWith(ReplicaNames follower) {
+  public void shareWith(ReplicaNames follower) {
     followers.add(follower);
     known.forEach(follower::learn);
   }

@@ -1,8 +1,7 @@
 package dev.converge.replica;
 
-import dev.converge.pekko.NodeClock;
-
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.NodeClock;
 import dev.converge.replica.entity.EntityEnvironment;
 import dev.converge.replica.feed.rows.FinalRows;
 import dev.converge.replica.journal.DamagedRowException;

@@ -1,7 +1,6 @@
 package dev.converge.replica;
 
 import dev.converge.pekko.Entities;
-
 import dev.converge.replica.journal.JournalDatabase;
 import dev.converge.replica.membership.Replicas;
 import dev.converge.replica.partition.PartitionId;

@@ -1,7 +1,6 @@
 package dev.converge.replica;
 
 import dev.converge.pekko.PartitionUnavailableException;
-
 import dev.converge.replica.partition.PartitionLayout;
 import dev.converge.replica.remote.Region;
 import java.util.List;

@@ -1,5 +1,6 @@
 /**
- * One node's replicas: its partitions, and what they share. The subpackages are the runtime of entities.
+ * One node's replicas: its partitions, and what they share. The subpackages are the runtime of
+ * entities.
  */
 @NullMarked
 package dev.converge.replica;

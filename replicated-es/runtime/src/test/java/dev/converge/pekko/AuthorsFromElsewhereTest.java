@@ -51,13 +51,12 @@ class AuthorsFromElsewhereTest {
   private void settle(TestCluster.Node node) {
     await("the release of all events")
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> {
-              cluster.settle();
-              // A query makes the entity apply the frontier and update its status.
-              join(board(node).conflicts());
-              return node.entities.status().notSettled() == 0;
-            });
+        .until(() -> {
+          cluster.settle();
+          // A query makes the entity apply the frontier and update its status.
+          join(board(node).conflicts());
+          return node.entities.status().notSettled() == 0;
+        });
   }
 
   @Test

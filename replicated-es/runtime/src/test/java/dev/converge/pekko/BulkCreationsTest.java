@@ -111,23 +111,22 @@ class BulkCreationsTest {
     for (int w = 0; w < writers; w++) {
       int writer = w;
       sent.add(
-          threads.submit(
-              () -> {
-                List<CompletionStage<EntityAnswer<List<String>>>> answers = new ArrayList<>();
-                for (int i = 0; i < entities; i++) {
-                  together.await(20, TimeUnit.SECONDS);
-                  EntityRef<Append, ?, List<String>> plain = node.get(NOTES, "raced-" + i);
-                  for (int step = 0; step < 2; step++) {
-                    boolean isBulk = ((writer + i % 2) >> step & 1) == 0 || i % 3 == 0;
-                    answers.add(
-                        (isBulk ? BulkRef.of(plain) : plain).run(new Append(writer + "." + step)));
-                  }
-                  if (i % 20 == 0) {
-                    answers.forEach(TestCluster::join);
-                  }
-                }
-                return answers;
-              }));
+          threads.submit(() -> {
+            List<CompletionStage<EntityAnswer<List<String>>>> answers = new ArrayList<>();
+            for (int i = 0; i < entities; i++) {
+              together.await(20, TimeUnit.SECONDS);
+              EntityRef<Append, ?, List<String>> plain = node.get(NOTES, "raced-" + i);
+              for (int step = 0; step < 2; step++) {
+                boolean isBulk = ((writer + i % 2) >> step & 1) == 0 || i % 3 == 0;
+                answers.add(
+                    (isBulk ? BulkRef.of(plain) : plain).run(new Append(writer + "." + step)));
+              }
+              if (i % 20 == 0) {
+                answers.forEach(TestCluster::join);
+              }
+            }
+            return answers;
+          }));
     }
     threads.shutdown();
     List<String> dots = new ArrayList<>();

@@ -68,11 +68,10 @@ class ChangedEventsTest {
     }
     checkpoint(cluster, one, tipping, 24);
     Node before = two;
-    eventually(
-        () -> {
-          assertThat(join(before.get(old, ID).get()).isFinal()).isTrue();
-          assertThat(before.entities.status().notSettled()).isZero();
-        });
+    eventually(() -> {
+      assertThat(join(before.get(old, ID).get()).isFinal()).isTrue();
+      assertThat(before.entities.status().notSettled()).isZero();
+    });
     assertThat(state(two, old)).isEqualTo(new Balance(240));
 
     two = deploy(cluster, two, old);

@@ -1,9 +1,5 @@
 package dev.converge.pekko;
 
-import dev.converge.replica.Partition;
-import dev.converge.replica.Partitions;
-import dev.converge.replica.hosting.RoutedEntities;
-
 import static dev.converge.pekko.TestCluster.eventually;
 import static dev.converge.pekko.TestCluster.join;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +9,9 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.pekko.Notes.Append;
 import dev.converge.pekko.Notes.Appended;
+import dev.converge.replica.Partition;
+import dev.converge.replica.Partitions;
+import dev.converge.replica.hosting.RoutedEntities;
 import dev.converge.replica.journal.JournalDatabase;
 import dev.converge.replica.membership.Replicas;
 import dev.converge.replica.partition.PartitionId;

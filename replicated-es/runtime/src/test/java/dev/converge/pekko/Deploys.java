@@ -8,9 +8,9 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.internal.frontier.Retention;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.pekko.TestCluster.Node;
 import dev.converge.replica.snapshot.SnapshotHeader;
-import dev.converge.entity.internal.types.WireException;
 import java.util.function.BiFunction;
 
 /** Versions of an entity type, and the steps that age their data, for tests of deploys. */
@@ -76,13 +76,12 @@ final class Deploys {
   /** Makes all events final, and waits until the entity has a checkpoint that covers so many. */
   static void checkpoint(TestCluster cluster, Node node, EntityType<?, ?, ?> type, long events) {
     cluster.settle();
-    eventually(
-        () -> {
-          join(node.get(type, ID).history(0, 1));
-          assertThat(node.database.checkpoints(type.key(ID)))
-              .filteredOn(one -> isOf(type, one.bytes()))
-              .anyMatch(one -> SnapshotHeader.read(one.bytes()).size() == events);
-        });
+    eventually(() -> {
+      join(node.get(type, ID).history(0, 1));
+      assertThat(node.database.checkpoints(type.key(ID)))
+          .filteredOn(one -> isOf(type, one.bytes()))
+          .anyMatch(one -> SnapshotHeader.read(one.bytes()).size() == events);
+    });
   }
 
   private static boolean isOf(EntityType<?, ?, ?> type, byte[] checkpoint) {

@@ -1,7 +1,5 @@
 package dev.converge.pekko;
 
-import dev.converge.replica.PeerQuestions;
-
 import static dev.converge.pekko.Deploys.ID;
 import static dev.converge.pekko.Deploys.balance;
 import static dev.converge.pekko.Deploys.checkpoint;
@@ -17,6 +15,7 @@ import dev.converge.pekko.Deploys.Balance;
 import dev.converge.pekko.Deploys.Paid;
 import dev.converge.pekko.TestCluster.Node;
 import dev.converge.pekko.TypesStatus.Difference;
+import dev.converge.replica.PeerQuestions;
 import dev.converge.replica.journal.history.StoredSnapshot;
 import dev.converge.replica.snapshot.SnapshotHeader;
 import dev.converge.replica.wire.CborRecords;

@@ -1,7 +1,5 @@
 package dev.converge.pekko;
 
-import dev.converge.entity.internal.StateHash;
-
 import static dev.converge.pekko.TestCluster.eventually;
 import static dev.converge.pekko.TestCluster.join;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,9 +11,10 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.EventContext;
-import dev.converge.engine.internal.fold.FoldRules;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.HistoryPage;
+import dev.converge.engine.internal.fold.FoldRules;
+import dev.converge.entity.internal.StateHash;
 import dev.converge.pekko.Notes.Append;
 import dev.converge.pekko.Notes.Appended;
 import java.nio.file.Path;
@@ -384,13 +383,10 @@ class EntitiesTest {
   void a_write_level_that_is_not_reached_says_that_the_write_stands() {
     TestCluster.Node n1 = cluster.start("n1", NOTES);
     cluster.start("n2", NOTES);
-    assertThatThrownBy(
-            () ->
-                join(
-                    notes(n1)
-                        .run(
-                            new Append("one"),
-                            RunOptions.DEFAULT.withLevel(WriteLevel.majority()))))
+    assertThatThrownBy(() ->
+            join(
+                notes(n1)
+                    .run(new Append("one"), RunOptions.DEFAULT.withLevel(WriteLevel.majority()))))
         .hasCauseInstanceOf(WriteLevelNotReachedException.class)
         .hasMessageContaining("committed locally and will be replicated")
         .cause()

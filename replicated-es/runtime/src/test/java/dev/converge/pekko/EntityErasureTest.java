@@ -113,19 +113,17 @@ class EntityErasureTest {
     EntityRef<Append, Appended, List<String>> notes = n1.get(type, "a");
     join(notes.run(new Append(SECRET)));
     WeakReference<?> live = event(notes);
-    eventually(
-        () -> {
-          cluster.settle();
-          System.gc();
-          assertThat(live.get()).as("it has left memory").isNull();
-        });
+    eventually(() -> {
+      cluster.settle();
+      System.gc();
+      assertThat(live.get()).as("it has left memory").isNull();
+    });
     WeakReference<?> old = event(notes);
     join(n1.entities.erase(type, "a", "court", RunOptions.DEFAULT));
-    eventually(
-        () -> {
-          System.gc();
-          assertThat(old.get()).isNull();
-        });
+    eventually(() -> {
+      System.gc();
+      assertThat(old.get()).isNull();
+    });
   }
 
   private static WeakReference<?> event(EntityRef<Append, Appended, List<String>> notes) {
@@ -225,15 +223,14 @@ class EntityErasureTest {
     Erasure erasure = erase(n1, "court");
     cluster.settle();
     for (TestCluster.Node node : List.of(n1, n2)) {
-      eventually(
-          () -> {
-            Page page = join(node.entities.feed().page(FeedCursor.START, 10));
-            assertThat(page.events()).extracting(one -> one.event().id()).containsExactly("b");
-            assertThat(page.erasures())
-                .extracting(FeedErasure::entity, FeedErasure::before, FeedErasure::erasure)
-                .containsExactly(
-                    org.assertj.core.groups.Tuple.tuple(new EntityKey("notes", "a"), 1, erasure));
-          });
+      eventually(() -> {
+        Page page = join(node.entities.feed().page(FeedCursor.START, 10));
+        assertThat(page.events()).extracting(one -> one.event().id()).containsExactly("b");
+        assertThat(page.erasures())
+            .extracting(FeedErasure::entity, FeedErasure::before, FeedErasure::erasure)
+            .containsExactly(
+                org.assertj.core.groups.Tuple.tuple(new EntityKey("notes", "a"), 1, erasure));
+      });
       assertThat(node.entities.status().differing()).isEmpty();
     }
     for (int i = 0; i < 4; i++) {

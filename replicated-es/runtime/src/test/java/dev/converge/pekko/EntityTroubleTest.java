@@ -227,13 +227,12 @@ class EntityTroubleTest {
           ? type
           : type.withUpcaster(
               1,
-              Upcaster.json(
-                  tree -> {
-                    ObjectNode step = (ObjectNode) tree;
-                    step.set("amount", step.get("by"));
-                    step.remove("by");
-                    return step;
-                  }));
+              Upcaster.json(tree -> {
+                ObjectNode step = (ObjectNode) tree;
+                step.set("amount", step.get("by"));
+                step.remove("by");
+                return step;
+              }));
     }
 
     @Override
@@ -310,17 +309,16 @@ class EntityTroubleTest {
     List<String> called = new CopyOnWriteArrayList<>();
     AtomicInteger failures = new AtomicInteger(1);
     EntityType<Board.Command, Board.Event, Board.State> type =
-        Board.TYPE.withFinalHook(
-            event -> {
-              if (failures.getAndDecrement() > 0) {
-                return CompletableFuture.failedFuture(new IllegalStateException("no mail today"));
-              }
-              called.add(
-                  event.outcome().event().payload().text()
-                      + " "
-                      + event.outcome().decision().getClass().getSimpleName());
-              return CompletableFuture.completedFuture(null);
-            });
+        Board.TYPE.withFinalHook(event -> {
+          if (failures.getAndDecrement() > 0) {
+            return CompletableFuture.failedFuture(new IllegalStateException("no mail today"));
+          }
+          called.add(
+              event.outcome().event().payload().text()
+                  + " "
+                  + event.outcome().decision().getClass().getSimpleName());
+          return CompletableFuture.completedFuture(null);
+        });
     TestCluster.Node n1 = cluster.start("n1", type);
     TestCluster.Node n2 = cluster.start("n2", Board.TYPE);
     join(n2.get(Board.TYPE, "b").run(Board.Command.pin("d1", "elsewhere")));
@@ -360,10 +358,8 @@ class EntityTroubleTest {
     eventually(
         () -> assertThat(n1.entities.conflicted()).containsExactly(new EntityKey("board", "b")));
     // Known at once after a restart.
-    eventually(
-        () ->
-            assertThat(n1.database.state("conflicts").map(String::new).orElse(""))
-                .contains("board|b"));
+    eventually(() ->
+        assertThat(n1.database.state("conflicts").map(String::new).orElse("")).contains("board|b"));
     n1.close();
     assertThat(cluster.start("n1", idle, Board.TYPE).entities.conflicted())
         .containsExactly(new EntityKey("board", "b"));
@@ -429,18 +425,16 @@ class EntityTroubleTest {
     eventually(() -> assertThat(n1.entities.conflicted()).containsExactly(good));
     eventually(() -> assertThat(attempts.get()).isPositive());
     // Both are known after a restart: the one with its conflict, the other as not known.
-    eventually(
-        () ->
-            assertThat(n1.database.state("conflicts").map(String::new).orElse(""))
-                .contains("board|good", "board|bad"));
+    eventually(() ->
+        assertThat(n1.database.state("conflicts").map(String::new).orElse(""))
+            .contains("board|good", "board|bad"));
     n1.close();
     TestCluster.Node again = cluster.start("n1", type);
     assertThat(again.entities.conflicted()).containsExactly(good);
     broken.set(false);
-    eventually(
-        () ->
-            assertThat(again.entities.conflicted())
-                .containsExactly(new EntityKey("board", "bad"), good));
+    eventually(() ->
+        assertThat(again.entities.conflicted())
+            .containsExactly(new EntityKey("board", "bad"), good));
   }
 
   @Test

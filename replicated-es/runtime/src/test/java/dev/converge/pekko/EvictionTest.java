@@ -5,8 +5,8 @@ import static dev.converge.pekko.TestCluster.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.pekko.Notes.Append;
-import dev.converge.replica.entity.StateReader;
 import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.replica.entity.StateReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,11 +92,10 @@ class EvictionTest {
         cluster.shipAll();
         assertThat(join(node.get(type, "followed").get()).state()).hasSize(events);
         var indexed = join(writer.get(type, "indexed").get());
-        eventually(
-            () ->
-                assertThat(node.entities.stateReader().readLive(List.of(type.key("indexed"))))
-                    .containsValue(
-                        new StateReader.Reading<>(indexed.state(), true, indexed.time().millis())));
+        eventually(() ->
+            assertThat(node.entities.stateReader().readLive(List.of(type.key("indexed"))))
+                .containsValue(
+                    new StateReader.Reading<>(indexed.state(), true, indexed.time().millis())));
       }
       assertThat(loads)
           .as("at both nodes")

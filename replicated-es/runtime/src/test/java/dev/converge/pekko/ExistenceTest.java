@@ -12,12 +12,12 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ContentHash;
 import dev.converge.engine.event.EventFields;
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.pekko.Deploys.Balance;
 import dev.converge.pekko.Deploys.Paid;
 import dev.converge.pekko.TestCluster.Node;
 import dev.converge.replica.entity.command.CommandGuard;
 import dev.converge.replica.entity.command.Guardable;
-import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
@@ -78,11 +78,10 @@ class ExistenceTest {
     EntityRef<Paid, Paid, Balance> ledger = node.get(LEDGER, ID);
     assertThat(node.entities.peek(LEDGER, ID).isPresent()).isEqualTo(expected);
     assertThat(join(ledger.get()).version().isEmpty()).isNotEqualTo(expected);
-    assertThatThrownBy(
-            () ->
-                join(
-                    ledger.runIf(
-                        it -> it.version().isEmpty() == expected, new Paid(1), RunOptions.LOCAL)))
+    assertThatThrownBy(() ->
+            join(
+                ledger.runIf(
+                    it -> it.version().isEmpty() == expected, new Paid(1), RunOptions.LOCAL)))
         .hasCauseInstanceOf(PreconditionFailedException.class);
     CommandGuard<Balance> guard =
         new CommandGuard<>() {

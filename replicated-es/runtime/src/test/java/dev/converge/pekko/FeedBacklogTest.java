@@ -51,13 +51,11 @@ class FeedBacklogTest {
           pinOnAll(other, place);
         }
       }
-      eventually(
-          () -> {
-            cluster.settle();
-            IntStream.range(0, ENTITIES)
-                .forEach(i -> join(node.get(Board.TYPE, "b" + i).conflicts()));
-            assertThat(node.entities.status().notSettled()).isZero();
-          });
+      eventually(() -> {
+        cluster.settle();
+        IntStream.range(0, ENTITIES).forEach(i -> join(node.get(Board.TYPE, "b" + i).conflicts()));
+        assertThat(node.entities.status().notSettled()).isZero();
+      });
 
       rowsRead.reset();
       Map<String, List<Folded<?>>> delivered = new HashMap<>();
@@ -78,13 +76,11 @@ class FeedBacklogTest {
       long events = (long) ENTITIES * ROUNDS;
       assertThat(rowsRead.sum()).isBetween(events, 3 * events);
       assertThat(delivered).hasSize(ENTITIES - 1).doesNotContainKey("b0");
-      delivered.forEach(
-          (id, outcomes) ->
-              assertThat(outcomes)
-                  .containsExactlyElementsOf(
-                      join(node.get(Board.TYPE, id).history(0, 100)).events())
-                  .filteredOn(outcome -> !outcome.concurrentWith().isEmpty())
-                  .hasSize(2));
+      delivered.forEach((id, outcomes) ->
+          assertThat(outcomes)
+              .containsExactlyElementsOf(join(node.get(Board.TYPE, id).history(0, 100)).events())
+              .filteredOn(outcome -> !outcome.concurrentWith().isEmpty())
+              .hasSize(2));
     }
   }
 

@@ -62,11 +62,8 @@ class FinalFeedTest {
 
   private static List<String> texts(List<FeedEvent> events) {
     return events.stream()
-        .map(
-            one ->
-                one.event().id()
-                    + " "
-                    + ((Appended) one.event().outcome().event().payload()).text())
+        .map(one ->
+            one.event().id() + " " + ((Appended) one.event().outcome().event().payload()).text())
         .toList();
   }
 
@@ -88,11 +85,10 @@ class FinalFeedTest {
     eventually(() -> assertThat(texts(read(n2, FeedCursor.START, 2))).isEqualTo(texts(all)));
     eventually(() -> assertThat(texts(read(n3, FeedCursor.START, 9))).isEqualTo(texts(all)));
     assertThat(all.get(0).event().outcome().isFinal()).isTrue();
-    eventually(
-        () ->
-            assertThat(texts(read(n2, all.get(0).cursor(), 9)))
-                .as("a cursor of another node")
-                .isEqualTo(texts(all).subList(1, 3)));
+    eventually(() ->
+        assertThat(texts(read(n2, all.get(0).cursor(), 9)))
+            .as("a cursor of another node")
+            .isEqualTo(texts(all).subList(1, 3)));
   }
 
   @Test
@@ -108,12 +104,11 @@ class FinalFeedTest {
     TestCluster.Node again = cluster.start("n1", NOTES);
     append(again, "id0", "more");
     cluster.settle();
-    eventually(
-        () -> {
-          List<String> rest = texts(read(again, all.get(599).cursor(), 30));
-          assertThat(rest).hasSize(101).startsWith(texts(all.subList(600, 700)).get(0));
-          assertThat(rest.get(100)).isEqualTo("id0 more");
-        });
+    eventually(() -> {
+      List<String> rest = texts(read(again, all.get(599).cursor(), 30));
+      assertThat(rest).hasSize(101).startsWith(texts(all.subList(600, 700)).get(0));
+      assertThat(rest.get(100)).isEqualTo("id0 more");
+    });
     FeedCursor end = join(feed(again).end());
     assertThat(read(again, end, 10)).isEmpty();
     append(again, "id1", "last");

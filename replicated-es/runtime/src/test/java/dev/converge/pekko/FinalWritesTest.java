@@ -174,9 +174,8 @@ class FinalWritesTest {
     int before = ManagementFactory.getThreadMXBean().getThreadCount();
     List<CompletableFuture<EntityAnswer<String>>> waiting =
         IntStream.range(0, 1_000)
-            .mapToObj(
-                i ->
-                    a.get(TYPE, "many-" + i % 50).run(new Append("x"), FINAL).toCompletableFuture())
+            .mapToObj(i ->
+                a.get(TYPE, "many-" + i % 50).run(new Append("x"), FINAL).toCompletableFuture())
             .toList();
     for (int i = 0; i < 50; i++) {
       assertThat(join(a.get(TYPE, "many-" + i).get()).state()).hasSize(20);

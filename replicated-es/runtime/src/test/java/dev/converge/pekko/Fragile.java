@@ -101,10 +101,9 @@ final class Fragile extends ReplicatedEntity<String, Fragile.Said, List<String>>
 
   @Override
   public ConflictResolver<List<String>, Said> conflicts() {
-    return Resolvers.lastWriterWins(
-        event -> {
-          failIf(fails, "resolver", event.word());
-          return event.word();
-        });
+    return Resolvers.lastWriterWins(event -> {
+      failIf(fails, "resolver", event.word());
+      return event.word();
+    });
   }
 }

@@ -172,11 +172,10 @@ class GeneratedClassesTest {
         values.put(slot, slot.role == Role.OWN ? slot.maker.after(0) : constant);
       }
       return slots.stream()
-          .map(
-              it ->
-                  it.nesting.around(
-                      it.source == null ? values.get(it) : it.view.apply(values.get(it.source)),
-                      it.maker.type()))
+          .map(it ->
+              it.nesting.around(
+                  it.source == null ? values.get(it) : it.view.apply(values.get(it.source)),
+                  it.maker.type()))
           .toArray();
     }
 

@@ -115,10 +115,9 @@ final class JdkClasses {
           .sorted()
           .<Class<?>>map(name -> Class.forName(Object.class.getModule(), name))
           .filter(type -> type != null && Modifier.isPublic(type.getModifiers()))
-          .filter(
-              type ->
-                  Stream.of(AutoCloseable.class, Executor.class, Throwable.class)
-                      .noneMatch(it -> it.isAssignableFrom(type)))
+          .filter(type ->
+              Stream.of(AutoCloseable.class, Executor.class, Throwable.class)
+                  .noneMatch(it -> it.isAssignableFrom(type)))
           .flatMap(type -> isCollection(type) ? makersOf(type) : makersOf(type).limit(1))
           .toList();
     }
@@ -145,16 +144,15 @@ final class JdkClasses {
     return Stream.concat(Stream.<Executable>of(type.getConstructors()), factories)
         .filter(it -> it.getParameterCount() > 0 || !type.getName().matches(".*(Date|Calendar)"))
         .sorted(Comparator.comparing(Executable::toString))
-        .flatMap(
-            creator -> {
-              IntFunction<Object> fresh = number -> call(creator, null, number);
-              String name = creator.toString();
-              List<Maker> tried = new ArrayList<>();
-              mutators.forEach(it -> tried.add(new Maker(name, type, fresh, it, true, isOrdered)));
-              tried.add(new Maker(name, type, fresh, null, true, isOrdered));
-              tried.add(new Maker(name, type, fresh, null, false, isOrdered));
-              return tried.stream().filter(Maker::works).limit(1);
-            });
+        .flatMap(creator -> {
+          IntFunction<Object> fresh = number -> call(creator, null, number);
+          String name = creator.toString();
+          List<Maker> tried = new ArrayList<>();
+          mutators.forEach(it -> tried.add(new Maker(name, type, fresh, it, true, isOrdered)));
+          tried.add(new Maker(name, type, fresh, null, true, isOrdered));
+          tried.add(new Maker(name, type, fresh, null, false, isOrdered));
+          return tried.stream().filter(Maker::works).limit(1);
+        });
   }
 
   /** Returns the methods of {@link Collections} that wrap a collection or a map. */

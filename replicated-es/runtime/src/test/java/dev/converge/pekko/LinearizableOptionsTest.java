@@ -72,11 +72,10 @@ class LinearizableOptionsTest {
 
     CompletableFuture<?> paid = node.get(LINEARIZABLE, "a").run(new Paid(1)).toCompletableFuture();
 
-    eventually(
-        () -> {
-          cluster.settle();
-          assertThat(paid).isCompleted();
-        });
+    eventually(() -> {
+      cluster.settle();
+      assertThat(paid).isCompleted();
+    });
   }
 
   @ParameterizedTest
@@ -89,12 +88,11 @@ class LinearizableOptionsTest {
         fault.submit(node.entities.own().hosting(), LINEARIZABLE.key("a"));
     CompletableFuture<?> paid = node.get(LINEARIZABLE, "a").run(new Paid(1)).toCompletableFuture();
 
-    eventually(
-        () -> {
-          cluster.settle();
-          assertThat(failed).isCompletedExceptionally();
-          assertThat(paid).isCompleted();
-        });
+    eventually(() -> {
+      cluster.settle();
+      assertThat(failed).isCompletedExceptionally();
+      assertThat(paid).isCompleted();
+    });
   }
 
   @Test
@@ -108,10 +106,9 @@ class LinearizableOptionsTest {
 
     respond(silent, "revision 1");
 
-    eventually(
-        () ->
-            assertThat(node.get(ORDINARY, "a").run(new Paid(1)))
-                .succeedsWithin(Duration.ofSeconds(20)));
+    eventually(() ->
+        assertThat(node.get(ORDINARY, "a").run(new Paid(1)))
+            .succeedsWithin(Duration.ofSeconds(20)));
   }
 
   private static void respond(Node node, String description) {
@@ -124,10 +121,9 @@ class LinearizableOptionsTest {
     Node before = cluster.start("n1", ORDINARY);
     Node member = cluster.start("n2", LINEARIZABLE);
     join(before.entities.exchangeTypes());
-    eventually(
-        () ->
-            assertThat(before.database.state("linearizable-types").map(HexFormat.of()::formatHex))
-                .contains(STORED));
+    eventually(() ->
+        assertThat(before.database.state("linearizable-types").map(HexFormat.of()::formatHex))
+            .contains(STORED));
     join(member.entities.stop());
     member.close();
 

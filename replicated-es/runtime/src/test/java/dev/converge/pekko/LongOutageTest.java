@@ -11,8 +11,8 @@ import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.fold.Folded;
-import dev.converge.replica.snapshot.SnapshotHeader;
 import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.replica.snapshot.SnapshotHeader;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
 import java.nio.file.Path;
@@ -229,10 +229,9 @@ class LongOutageTest {
     assertThat(stateOfAllRows(survivor)).isEqualTo(all);
     assertThat(stateOfAllRows(absent)).isEqualTo(all);
     join(at(survivor).awaitFinal(during.version(), Duration.ofSeconds(20)));
-    eventually(
-        () ->
-            assertThat(survivor.database.checkpoints(type.key("c")))
-                .anyMatch(one -> SnapshotHeader.read(one.bytes()).size() == all.events()));
+    eventually(() ->
+        assertThat(survivor.database.checkpoints(type.key("c")))
+            .anyMatch(one -> SnapshotHeader.read(one.bytes()).size() == all.events()));
 
     Chain replayed = new Chain(0, 0);
     for (int from = 0; from < all.events(); from += 1_000) {

@@ -88,11 +88,10 @@ class OldContextsTest {
       for (int i = 0; i < EVENTS; i += 500) {
         join(board.run(new Board.Command("a", Collections.nCopies(500, "t"))));
       }
-      eventually(
-          () -> {
-            settle(cluster, node, node);
-            assertThat(node.database.checkpoints(TYPE.key("b"))).isNotEmpty();
-          });
+      eventually(() -> {
+        settle(cluster, node, node);
+        assertThat(node.database.checkpoints(TYPE.key("b"))).isNotEmpty();
+      });
 
       for (int i = 0; i < authors.size(); i++) {
         rowsRead.reset();
@@ -111,8 +110,7 @@ class OldContextsTest {
 
   private static void settle(TestCluster cluster, Node node, Node peer) {
     cluster.settle();
-    eventually(
-        () ->
-            assertThat(join(peer.get(TYPE, "b").get())).isEqualTo(join(node.get(TYPE, "b").get())));
+    eventually(() ->
+        assertThat(join(peer.get(TYPE, "b").get())).isEqualTo(join(node.get(TYPE, "b").get())));
   }
 }

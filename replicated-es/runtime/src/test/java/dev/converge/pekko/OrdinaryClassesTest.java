@@ -1,7 +1,5 @@
 package dev.converge.pekko;
 
-import dev.converge.entity.internal.StorableTypes;
-
 import static dev.converge.pekko.Deploys.ID;
 import static dev.converge.pekko.Deploys.compact;
 import static dev.converge.pekko.Deploys.deploy;
@@ -11,6 +9,7 @@ import static dev.converge.pekko.TestCluster.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.converge.entity.internal.StorableTypes;
 import dev.converge.pekko.OrdinaryClasses.Storage;
 import dev.converge.pekko.OrdinaryClasses.Way;
 import dev.converge.pekko.TestCluster.Node;
@@ -146,12 +145,10 @@ class OrdinaryClassesTest {
     compare(one);
     compare(two);
     for (Case it : cases) {
-      it.step(
-          () ->
-              join(
-                  one.get(it.type, ID)
-                      .awaitFinal(
-                          join(one.get(it.type, ID).get()).version(), Duration.ofMinutes(1))));
+      it.step(() ->
+          join(
+              one.get(it.type, ID)
+                  .awaitFinal(join(one.get(it.type, ID).get()).version(), Duration.ofMinutes(1))));
     }
     eventually(() -> assertThat(one.entities.status().notSettled()).isZero());
   }
@@ -170,12 +167,10 @@ class OrdinaryClassesTest {
 
   private void compare(Node node) {
     for (Case it : cases) {
-      it.step(
-          () -> {
-            assertThat(words(state(node, it.type))).isEqualTo(model);
-            assertThat(node.entities.status().differing())
-                .doesNotContainKey(it.type.name() + "/" + ID);
-          });
+      it.step(() -> {
+        assertThat(words(state(node, it.type))).isEqualTo(model);
+        assertThat(node.entities.status().differing()).doesNotContainKey(it.type.name() + "/" + ID);
+      });
     }
   }
 

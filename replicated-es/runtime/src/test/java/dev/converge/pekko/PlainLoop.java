@@ -1,7 +1,5 @@
 package dev.converge.pekko;
 
-import dev.converge.entity.internal.StorableTypes;
-
 import static dev.converge.pekko.Deploys.ID;
 import static dev.converge.pekko.Deploys.compact;
 import static dev.converge.pekko.Deploys.deploy;
@@ -12,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.converge.engine.fold.EventContext;
+import dev.converge.entity.internal.StorableTypes;
 import dev.converge.pekko.TestCluster.Node;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -166,18 +165,17 @@ final class PlainLoop<E, S> {
     NavigableSet<Integer> own = held.computeIfAbsent(node.name, name -> new TreeSet<>());
     CompletionStage<EntityAnswer<S>> response = node.get(type, ID).run(number);
     return () ->
-        step(
-            () -> {
-              Throwable refusal = catchThrowable(() -> join(response));
-              assertThat(seenByCommand).as("the command's state").isEqualTo(expected(own));
-              if (refusal != null) {
-                assertThat(refusal).hasMessageContaining("nothing was stored");
-                refusals.add(refusal);
-              } else {
-                own.add(number);
-                assertThat(shown(join(response).state())).as("live").isEqualTo(expected(own));
-              }
-            });
+        step(() -> {
+          Throwable refusal = catchThrowable(() -> join(response));
+          assertThat(seenByCommand).as("the command's state").isEqualTo(expected(own));
+          if (refusal != null) {
+            assertThat(refusal).hasMessageContaining("nothing was stored");
+            refusals.add(refusal);
+          } else {
+            own.add(number);
+            assertThat(shown(join(response).state())).as("live").isEqualTo(expected(own));
+          }
+        });
   }
 
   private static void compare(String when, List<Node> nodes, List<PlainLoop<?, ?>> all) {
@@ -189,12 +187,11 @@ final class PlainLoop<E, S> {
 
   private void compare(String when, Node node, Map<String, String> alarms) {
     held.values().forEach(held.get(node.name)::addAll);
-    step(
-        () -> {
-          String expected = expected(held.get(node.name));
-          assertThat(shown(state(node, type))).as("%s at %s", when, node.name).isEqualTo(expected);
-          assertThat(alarms.get(type.name() + "/" + ID)).isNull();
-        });
+    step(() -> {
+      String expected = expected(held.get(node.name));
+      assertThat(shown(state(node, type))).as("%s at %s", when, node.name).isEqualTo(expected);
+      assertThat(alarms.get(type.name() + "/" + ID)).isNull();
+    });
   }
 
   private static void settle(TestCluster cluster, Node node, List<PlainLoop<?, ?>> all) {

@@ -169,12 +169,11 @@ class ReactionsTest {
     }
     awaitState(node, stock, "healthy", "+2-2");
     awaitState(node, stock, "no-mail", "+2-2");
-    eventually(
-        () ->
-            assertThat(node.entities.status().hookFailures())
-                .hasEntrySatisfying(
-                    "order/stuck (release)",
-                    why -> assertThat(why).contains("wait for the reaction 'reserve'")));
+    eventually(() ->
+        assertThat(node.entities.status().hookFailures())
+            .hasEntrySatisfying(
+                "order/stuck (release)",
+                why -> assertThat(why).contains("wait for the reaction 'reserve'")));
     assertThat(join(node.get(stock, "stuck").get()).state()).isEqualTo("+1-1");
 
     // The waiting call survives a crash, and is not skipped with the one that it waits for.
@@ -198,12 +197,11 @@ class ReactionsTest {
     AtomicInteger notices = new AtomicInteger();
     for (Node node : nodes) {
       node.shipsAwaitedRows = true;
-      node.answerers.replaceAll(
-          (topic, answerer) ->
-              question -> {
-                notices.addAndGet(topic.startsWith("reaction-done/") ? 1 : 0);
-                return answerer.answer(question);
-              });
+      node.answerers.replaceAll((topic, answerer) ->
+          question -> {
+            notices.addAndGet(topic.startsWith("reaction-done/") ? 1 : 0);
+            return answerer.answer(question);
+          });
     }
     nodes.get(0).answerers.keySet().removeIf(topic -> isMixed && topic.startsWith("reaction-"));
     // It also loses the notices that are sent to it, which costs a second each.

@@ -15,9 +15,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.testkit.EntityLaws;
+import dev.converge.entity.internal.codec.LoggedWarnings;
 import dev.converge.pekko.Deploys.Paid;
 import dev.converge.pekko.TestCluster.Node;
-import dev.converge.entity.internal.codec.LoggedWarnings;
 import java.nio.file.Path;
 import java.text.DecimalFormat;
 import java.text.DecimalFormatSymbols;
@@ -115,11 +115,10 @@ class SafePathTest {
                 CompletableFuture.completedFuture(seen.add(context.state().text.toString())));
     Node node = cluster.start("n1", type);
     LongStream.of(1, 2, 3).forEach(cents -> join(node.get(type, ID).run(new Paid(cents))));
-    eventually(
-        () -> {
-          cluster.settle();
-          assertThat(seen).containsExactly("1", "1,2", "1,2,3");
-        });
+    eventually(() -> {
+      cluster.settle();
+      assertThat(seen).containsExactly("1", "1,2", "1,2,3");
+    });
     assertThat(state(node, type).text).hasToString("1,2,3");
   }
 

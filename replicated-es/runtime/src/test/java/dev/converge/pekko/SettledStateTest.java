@@ -85,12 +85,11 @@ class SettledStateTest {
     for (int i = 0; i < 40; i++) {
       set(node, "f" + i % 5, "v" + i);
     }
-    eventually(
-        () -> {
-          cluster.settle();
-          state(node);
-          assertThat(stored(node)).isPresent();
-        });
+    eventually(() -> {
+      cluster.settle();
+      state(node);
+      assertThat(stored(node)).isPresent();
+    });
     return node;
   }
 

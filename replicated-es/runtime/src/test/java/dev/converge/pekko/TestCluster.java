@@ -1,8 +1,5 @@
 package dev.converge.pekko;
 
-import dev.converge.replica.NodeParts;
-import dev.converge.replica.PeerQuestions;
-
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
@@ -12,6 +9,8 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.frontier.Promise;
 import dev.converge.engine.internal.membership.ReplicaSet;
+import dev.converge.replica.NodeParts;
+import dev.converge.replica.PeerQuestions;
 import dev.converge.replica.journal.JournalDatabase;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.replication.ReplicaState;
@@ -147,12 +146,11 @@ public final class TestCluster implements AutoCloseable {
     @Override
     public CompletionStage<Void> heldBy(int replicas, VersionVector rows, Duration limit) {
       if (shipsAwaitedRows) {
-        return CompletableFuture.runAsync(
-            () -> {
-              synchronized (nodes) {
-                shipAll();
-              }
-            });
+        return CompletableFuture.runAsync(() -> {
+          synchronized (nodes) {
+            shipAll();
+          }
+        });
       }
       int wanted = replicas == 0 ? ids.size() / 2 + 1 : replicas;
       long have = nodes.values().stream().filter(n -> n.database.held().covers(rows)).count();

@@ -289,11 +289,10 @@ class UnusualClassesTest {
   private void addTransientFields() {
     state(
         Leader::new,
-        modifying(
-            (it, i) -> {
-              it.points.merge(word(i), i, Integer::sum);
-              it.name = it.order.compare(word(i), it.name) > 0 ? word(i) : it.name;
-            }),
+        modifying((it, i) -> {
+          it.points.merge(word(i), i, Integer::sum);
+          it.name = it.order.compare(word(i), it.name) > 0 ? word(i) : it.name;
+        }),
         it -> it.name,
         "snapshot");
     state(
@@ -323,11 +322,10 @@ class UnusualClassesTest {
     state(Keys::new, modifying((it, i) -> it.map.put("k" + i, i)), it -> it.keys, "Keys.keys");
     state(
         Ranked::new,
-        modifying(
-            (it, i) -> {
-              it.scores.put("k" + i, -i);
-              it.ranking.add("k" + i);
-            }),
+        modifying((it, i) -> {
+          it.scores.put("k" + i, -i);
+          it.ranking.add("k" + i);
+        }),
         it -> it.ranking,
         "Ranked.ranking");
     state(
@@ -374,11 +372,10 @@ class UnusualClassesTest {
         "snapshot");
     state(
         Filtered::new,
-        modifying(
-            (it, i) -> {
-              it.rule = it.rule == null ? Pattern.compile("t.*") : it.rule;
-              it.matches += it.rule.matcher(word(i)).matches() ? 1 : 0;
-            }),
+        modifying((it, i) -> {
+          it.rule = it.rule == null ? Pattern.compile("t.*") : it.rule;
+          it.matches += it.rule.matcher(word(i)).matches() ? 1 : 0;
+        }),
         it -> it.rule + " " + it.matches,
         "no snapshot");
     state(

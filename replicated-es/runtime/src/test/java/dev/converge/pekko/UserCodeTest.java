@@ -135,10 +135,9 @@ class UserCodeTest {
       join(corrected.get(Fragile.CORRECTED, "merged").run(word));
     }
     cluster.shipAll();
-    eventually(
-        () ->
-            assertThat(node.entities.status().damaged().get("fragile/merged"))
-                .contains("StackOverflowError"));
+    eventually(() ->
+        assertThat(node.entities.status().damaged().get("fragile/merged"))
+            .contains("StackOverflowError"));
     assertThatThrownBy(() -> join(entity("merged").get())).hasCauseInstanceOf(FoldException.class);
     assertThatThrownBy(() -> join(entity("merged").run("more")))
         .hasCauseInstanceOf(FoldException.class);

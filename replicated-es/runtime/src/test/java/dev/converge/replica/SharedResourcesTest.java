@@ -1,13 +1,5 @@
 package dev.converge.replica;
 
-import dev.converge.pekko.Entities;
-import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.NodeClock;
-import dev.converge.pekko.Notes;
-import dev.converge.replica.lifecycle.Housekeeping;
-import dev.converge.replica.lifecycle.ReplicaHome;
-import dev.converge.replica.lifecycle.Replication;
-
 import static dev.converge.pekko.TestCluster.eventually;
 import static dev.converge.pekko.TestCluster.join;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.pekko.Entities;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.NodeClock;
+import dev.converge.pekko.Notes;
+import dev.converge.replica.lifecycle.Housekeeping;
+import dev.converge.replica.lifecycle.ReplicaHome;
+import dev.converge.replica.lifecycle.Replication;
 import dev.converge.replica.membership.state.MembershipException;
 import dev.converge.replica.memory.MemoryBudget;
 import dev.converge.replica.partition.PartitionId;

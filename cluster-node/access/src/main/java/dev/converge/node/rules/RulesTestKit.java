@@ -1,30 +1,29 @@
 package dev.converge.node.rules;
 
-import dev.converge.node.rules.internal.Content;
-import dev.converge.node.rules.internal.EntityRules;
-import dev.converge.node.rules.internal.RuleBook;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.config.internal.AccessSettings;
+import dev.converge.entity.internal.builtin.Document.Status;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
-import dev.converge.node.config.internal.NodeSettings;
 import dev.converge.node.config.Problem;
+import dev.converge.node.config.internal.AccessSettings;
+import dev.converge.node.config.internal.NodeSettings;
 import dev.converge.node.config.internal.PublicLinkSettings;
 import dev.converge.node.config.internal.RuleSettings;
-import dev.converge.entity.internal.builtin.Document.Status;
 import dev.converge.node.json.Json;
+import dev.converge.node.rules.internal.Content;
+import dev.converge.node.rules.internal.EntityRules;
+import dev.converge.node.rules.internal.RuleBook;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.ReservedGroups;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.CommandRefusedException;
-import dev.converge.entity.internal.types.Keys;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -241,15 +240,13 @@ public final class RulesTestKit {
     /** Also counts the grants that only the deletion of the written entity hides. */
     private User user(String written) {
       List<String> granted = new ArrayList<>();
-      entities.forEach(
-          (name, content) -> {
-            Chain chain = rulesOf(name.type(), name.id()).chain(content);
-            if (chain.showsChildren()
-                || (chain.last().status() == Status.DELETED
-                    && chain.last().key().equals(written))) {
-              granted.addAll(book.granted(withToken, name.type(), name.id(), content));
-            }
-          });
+      entities.forEach((name, content) -> {
+        Chain chain = rulesOf(name.type(), name.id()).chain(content);
+        if (chain.showsChildren()
+            || (chain.last().status() == Status.DELETED && chain.last().key().equals(written))) {
+          granted.addAll(book.granted(withToken, name.type(), name.id(), content));
+        }
+      });
       return withToken.with(granted);
     }
   }

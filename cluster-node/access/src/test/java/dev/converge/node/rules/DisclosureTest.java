@@ -1,7 +1,5 @@
 package dev.converge.node.rules;
 
-import dev.converge.node.rules.internal.CelRulesProvider;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,14 +7,15 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.engine.event.OriginId;
+import dev.converge.entity.internal.builtin.Document;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.internal.RuleSettings;
-import dev.converge.entity.internal.builtin.Document;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
+import dev.converge.node.rules.internal.CelRulesProvider;
 import dev.converge.node.security.access.AccessDeniedException;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.EntitySource;
@@ -118,13 +117,12 @@ class DisclosureTest {
     AtomicInteger attempts = new AtomicInteger();
     await()
         .atMost(Duration.ofSeconds(60))
-        .untilAsserted(
-            () -> {
-              String id = "named" + attempts.incrementAndGet();
-              patch("ann", id, "'title':1", named("first"));
-              assertThatThrownBy(() -> patch("bob", id, "'title':2", named("second")))
-                  .hasCauseInstanceOf(RequestReusedException.class);
-            });
+        .untilAsserted(() -> {
+          String id = "named" + attempts.incrementAndGet();
+          patch("ann", id, "'title':1", named("first"));
+          assertThatThrownBy(() -> patch("bob", id, "'title':2", named("second")))
+              .hasCauseInstanceOf(RequestReusedException.class);
+        });
 
     assertThatThrownBy(() -> patch("eve", "named" + attempts.get(), "'title':2", named("second")))
         .hasCauseInstanceOf(AccessDeniedException.class);

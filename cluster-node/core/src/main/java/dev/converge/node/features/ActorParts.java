@@ -1,15 +1,15 @@
 package dev.converge.node.features;
 
 import com.typesafe.config.Config;
-import dev.converge.node.wiring.NodeSetup;
-import dev.converge.node.wiring.StorageWiring;
 import dev.converge.node.backup.JdbcActorBackup;
 import dev.converge.node.backup.Part;
-import dev.converge.node.config.internal.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.internal.NetworkConfig;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.RegionProvider;
 import dev.converge.node.storage.RegionDatabases;
+import dev.converge.node.wiring.NodeSetup;
+import dev.converge.node.wiring.StorageWiring;
 import dev.converge.replica.journal.ActorBackup;
 import dev.converge.replica.journal.BackupPart;
 import dev.converge.replica.journal.DatabaseAddress;

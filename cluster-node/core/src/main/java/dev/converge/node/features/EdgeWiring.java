@@ -1,10 +1,5 @@
 package dev.converge.node.features;
 
-import dev.converge.node.wiring.Lifetime;
-import dev.converge.node.wiring.NodeSetup;
-import dev.converge.node.wiring.ServiceWiring;
-import dev.converge.node.wiring.StorageWiring;
-import dev.converge.node.wiring.TypeWiring;
 import dev.converge.node.access.UserGroups;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.internal.TimerSettings;
@@ -17,6 +12,11 @@ import dev.converge.node.sync.DeviceServices;
 import dev.converge.node.timer.Cascades;
 import dev.converge.node.timer.Cycles;
 import dev.converge.node.timer.TimerPlacement;
+import dev.converge.node.wiring.Lifetime;
+import dev.converge.node.wiring.NodeSetup;
+import dev.converge.node.wiring.ServiceWiring;
+import dev.converge.node.wiring.StorageWiring;
+import dev.converge.node.wiring.TypeWiring;
 import dev.converge.pekko.Entities;
 import dev.converge.replica.Partitions;
 import dev.converge.replica.memory.MemoryBudget;

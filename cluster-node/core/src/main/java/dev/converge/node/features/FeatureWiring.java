@@ -2,12 +2,7 @@ package dev.converge.node.features;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.wiring.Lifetime;
-import dev.converge.node.wiring.NodeFeatures;
-import dev.converge.node.wiring.NodeSetup;
-import dev.converge.node.wiring.ServiceWiring;
-import dev.converge.node.wiring.StorageWiring;
-import dev.converge.node.wiring.TypeWiring;
+import dev.converge.entity.internal.EntityLifetime;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.internal.RuleSettings;
@@ -37,8 +32,13 @@ import dev.converge.node.timer.TimerIndexes;
 import dev.converge.node.timer.TimerPlacement;
 import dev.converge.node.timer.Timers;
 import dev.converge.node.webhook.Webhook;
+import dev.converge.node.wiring.Lifetime;
+import dev.converge.node.wiring.NodeFeatures;
+import dev.converge.node.wiring.NodeSetup;
+import dev.converge.node.wiring.ServiceWiring;
+import dev.converge.node.wiring.StorageWiring;
+import dev.converge.node.wiring.TypeWiring;
 import dev.converge.pekko.Entities;
-import dev.converge.entity.internal.EntityLifetime;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NodeClock;
 import dev.converge.replica.Partitions;
@@ -221,11 +221,10 @@ public final class FeatureWiring implements NodeFeatures {
     metrics.stuck().add(() -> alarms(store));
     metrics
         .stuck()
-        .add(
-            () ->
-                services.cluster().duplicatePeers().stream()
-                    .map(it -> new StuckWork.Alarm(AlarmKind.DUPLICATE_PEER, null, it))
-                    .toList());
+        .add(() ->
+            services.cluster().duplicatePeers().stream()
+                .map(it -> new StuckWork.Alarm(AlarmKind.DUPLICATE_PEER, null, it))
+                .toList());
     states.complete(
         new NodeStates(
             setup.config(),
@@ -236,16 +235,15 @@ public final class FeatureWiring implements NodeFeatures {
             store::size));
     member.ifPresent(metrics.stuck()::shareIn);
     region =
-        member.map(
-            it ->
-                new RegionStates(
-                    setup.config(),
-                    setup.hasHttp(),
-                    it,
-                    partitions,
-                    services.cluster(),
-                    services.health(),
-                    store::size));
+        member.map(it ->
+            new RegionStates(
+                setup.config(),
+                setup.hasHttp(),
+                it,
+                partitions,
+                services.cluster(),
+                services.health(),
+                store::size));
     region.ifPresent(metrics::addRegion);
   }
 

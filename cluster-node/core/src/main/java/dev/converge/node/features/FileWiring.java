@@ -1,7 +1,5 @@
 package dev.converge.node.features;
 
-import dev.converge.node.wiring.Lifetime;
-import dev.converge.node.wiring.NodeSetup;
 import dev.converge.node.cluster.internal.NodeMembership;
 import dev.converge.node.config.internal.FileSettings;
 import dev.converge.node.entity.HostedType;
@@ -10,6 +8,8 @@ import dev.converge.node.files.FileService;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.telemetry.ColdLocations;
 import dev.converge.node.telemetry.TelemetryService;
+import dev.converge.node.wiring.Lifetime;
+import dev.converge.node.wiring.NodeSetup;
 import dev.converge.pekko.NodeClock;
 import dev.converge.replica.Partitions;
 import dev.converge.replica.remote.Region;

@@ -1,11 +1,5 @@
 package dev.converge.node.features;
 
-import dev.converge.node.wiring.Lifetime;
-import dev.converge.node.wiring.NodeSetup;
-import dev.converge.node.wiring.ServiceWiring;
-import dev.converge.node.wiring.StartedParts;
-import dev.converge.node.wiring.StorageWiring;
-import dev.converge.node.wiring.TypeWiring;
 import dev.converge.node.backup.NodeBackup;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.http.admin.AdminApi;
@@ -22,6 +16,12 @@ import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.store.internal.NodeStore;
 import dev.converge.node.sync.DeviceServices;
 import dev.converge.node.sync.MqttProvider;
+import dev.converge.node.wiring.Lifetime;
+import dev.converge.node.wiring.NodeSetup;
+import dev.converge.node.wiring.ServiceWiring;
+import dev.converge.node.wiring.StartedParts;
+import dev.converge.node.wiring.StorageWiring;
+import dev.converge.node.wiring.TypeWiring;
 import dev.converge.pekko.Entities;
 import dev.converge.replica.Partitions;
 import dev.converge.replica.remote.Region;

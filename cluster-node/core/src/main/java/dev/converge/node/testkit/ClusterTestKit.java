@@ -1,7 +1,5 @@
 package dev.converge.node.testkit;
 
-import dev.converge.node.testkit.internal.NodeGroup;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.ConvergeNode;
@@ -12,6 +10,7 @@ import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.internal.NodeSettings;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.testkit.internal.NodeGroup;
 import dev.converge.pekko.EntityType;
 import dev.converge.replica.threads.Failures;
 import java.io.IOException;
@@ -99,12 +98,11 @@ public final class ClusterTestKit implements AutoCloseable {
     /** Adds an action for the starts of one node, for example to give it another clock. */
     public Builder configure(int node, Consumer<NodeBuilder> action) {
       requireNode(node, size);
-      setup.add(
-          (builder, starting) -> {
-            if (starting == node) {
-              action.accept(builder);
-            }
-          });
+      setup.add((builder, starting) -> {
+        if (starting == node) {
+          action.accept(builder);
+        }
+      });
       return this;
     }
 

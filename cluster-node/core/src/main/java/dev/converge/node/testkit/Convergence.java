@@ -1,15 +1,15 @@
 package dev.converge.node.testkit;
 
 import dev.converge.crdt.causal.CausalCrdt;
+import dev.converge.entity.internal.StateHash;
+import dev.converge.entity.internal.value.Differences;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.store.Entry;
 import dev.converge.node.store.StoreType;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReadLevel;
-import dev.converge.entity.internal.StateHash;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.value.Differences;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

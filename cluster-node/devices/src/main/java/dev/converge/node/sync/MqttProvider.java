@@ -2,8 +2,8 @@ package dev.converge.node.sync;
 
 import com.typesafe.config.Config;
 import dev.converge.node.config.EdgeConfig;
-import dev.converge.node.lifecycle.internal.OptionalLibrary;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.lifecycle.internal.OptionalLibrary;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.sync.gateway.Gateway;
@@ -33,11 +33,9 @@ public interface MqttProvider {
   static MqttProvider load() throws StartupException {
     return ServiceLoader.load(MqttProvider.class, MqttProvider.class.getClassLoader())
         .findFirst()
-        .orElseThrow(
-            () ->
-                new StartupException(
-                    OptionalLibrary.message(
-                        "converge.edge.mqtt", "dev.converge:converge-node-mqtt")));
+        .orElseThrow(() ->
+            new StartupException(
+                OptionalLibrary.message("converge.edge.mqtt", "dev.converge:converge-node-mqtt")));
   }
 
   /**

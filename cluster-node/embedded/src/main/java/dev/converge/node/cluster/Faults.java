@@ -1,9 +1,7 @@
 package dev.converge.node.cluster;
 
-import dev.converge.node.cluster.internal.RegionFaults;
-
 import dev.converge.crdt.internal.InternalApi;
-
+import dev.converge.node.cluster.internal.RegionFaults;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.replica.remote.Region;
 import java.time.Duration;
@@ -40,7 +38,7 @@ public final class Faults {
   private Consumer<Set<String>> publisher = names -> published = Set.copyOf(names);
 
   @InternalApi
-public Faults(NodeConfig config, Supplier<Set<String>> peers) {
+  public Faults(NodeConfig config, Supplier<Set<String>> peers) {
     this.enabled = config.faultsEnabled();
     this.self = config.name();
     this.peers = peers;
@@ -48,7 +46,7 @@ public Faults(NodeConfig config, Supplier<Set<String>> peers) {
 
   /** Shares all later changes with the other workers of a region. */
   @InternalApi
-public synchronized RegionFaults shareWith(Region region) {
+  public synchronized RegionFaults shareWith(Region region) {
     RegionFaults shared = new RegionFaults(region, names -> published = names);
     shared.start();
     publisher = shared::change;
@@ -60,7 +58,7 @@ public synchronized RegionFaults shareWith(Region region) {
    * not affect them.
    */
   @InternalApi
-public void follow(Predicate<String> isBlocked) {
+  public void follow(Predicate<String> isBlocked) {
     blocked = isBlocked;
   }
 

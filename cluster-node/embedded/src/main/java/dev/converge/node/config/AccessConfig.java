@@ -1,7 +1,6 @@
 package dev.converge.node.config;
 
 import dev.converge.node.config.internal.Section;
-
 import java.nio.file.Path;
 import java.util.Optional;
 

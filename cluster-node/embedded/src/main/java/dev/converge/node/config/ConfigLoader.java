@@ -1,5 +1,20 @@
 package dev.converge.node.config;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
+import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.config.NodeConfig.Expiry;
+import dev.converge.node.config.NodeConfig.OnCreateCreate;
+import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
+import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.config.internal.AccessSettings;
 import dev.converge.node.config.internal.FileSettings;
 import dev.converge.node.config.internal.HttpAccess;
@@ -16,22 +31,6 @@ import dev.converge.node.config.internal.StorageKeys;
 import dev.converge.node.config.internal.TimerSettings;
 import dev.converge.node.config.internal.Utf8Files;
 import dev.converge.node.config.internal.WebhookSettings;
-
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigObject;
-import com.typesafe.config.ConfigUtil;
-import com.typesafe.config.ConfigValue;
-import com.typesafe.config.ConfigValueFactory;
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
-import dev.converge.node.config.NodeConfig.Expiry;
-import dev.converge.node.config.NodeConfig.OnCreateCreate;
-import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
-import dev.converge.node.config.NodeConfig.Peer;
-import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.partition.PartitionLayout;
 import java.io.IOException;
@@ -126,11 +125,10 @@ public final class ConfigLoader {
     access.tokensFile().ifPresent(it -> built.put("converge.security.tokens-file", it.toString()));
     access
         .jwt()
-        .ifPresent(
-            jwt -> {
-              built.put("converge.security.jwt.issuer", jwt.issuer().toString());
-              built.put("converge.security.jwt.audience", jwt.audience());
-            });
+        .ifPresent(jwt -> {
+          built.put("converge.security.jwt.issuer", jwt.issuer().toString());
+          built.put("converge.security.jwt.audience", jwt.audience());
+        });
     List<Problem> warnings = new ArrayList<>();
     try {
       load("converge.*", settings, ConfigFactory.parseMap(built), warnings::add);

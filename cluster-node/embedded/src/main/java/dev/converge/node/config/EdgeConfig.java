@@ -2,7 +2,6 @@ package dev.converge.node.config;
 
 import dev.converge.node.config.internal.LowestClients;
 import dev.converge.node.config.internal.Section;
-
 import java.util.List;
 import java.util.Optional;
 

@@ -1,7 +1,6 @@
 package dev.converge.node.config;
 
 import dev.converge.crdt.internal.InternalApi;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +35,7 @@ public record EntitiesConfig(
     Map<String, Levels> levels,
     List<String> crdtTypes) {
   @InternalApi
-public static final List<String> CRDT_TYPES =
+  public static final List<String> CRDT_TYPES =
       List.of("value", "text", "list", "claim", "ydoc", "lease", "escrow");
 
   /** Makes immutable copies of the collections. */

@@ -1,7 +1,6 @@
 package dev.converge.node.config;
 
 import dev.converge.crdt.internal.InternalApi;
-
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -16,7 +15,7 @@ public final class InvalidConfigException extends Exception {
   private final transient List<Problem> problems;
 
   @InternalApi
-public InvalidConfigException(String source, List<Problem> problems) {
+  public InvalidConfigException(String source, List<Problem> problems) {
     super(
         source
             + " is not a valid configuration:"

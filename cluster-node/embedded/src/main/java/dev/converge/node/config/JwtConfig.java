@@ -1,7 +1,6 @@
 package dev.converge.node.config;
 
 import dev.converge.node.config.internal.Section;
-
 import dev.converge.node.security.template.ScopeTemplates;
 import java.net.URI;
 import java.time.Duration;

@@ -1,10 +1,9 @@
 package dev.converge.node.config;
 
-import dev.converge.node.config.internal.Section;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
+import dev.converge.node.config.internal.Section;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;

@@ -1,8 +1,7 @@
 package dev.converge.node.config;
 
-import dev.converge.node.config.internal.Section;
-
 import dev.converge.edge.internal.mqtt.Broker;
+import dev.converge.node.config.internal.Section;
 import java.nio.file.Path;
 import java.util.Optional;
 

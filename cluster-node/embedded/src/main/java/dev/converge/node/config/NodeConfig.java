@@ -1,7 +1,6 @@
 package dev.converge.node.config;
 
 import dev.converge.node.config.internal.HttpAccess;
-
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;

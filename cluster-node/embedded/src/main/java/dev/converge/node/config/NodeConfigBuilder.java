@@ -1,14 +1,12 @@
 package dev.converge.node.config;
 
-import dev.converge.node.config.internal.HttpAccess;
-
-import dev.converge.crdt.internal.InternalApi;
-
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Expiry;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.config.internal.HttpAccess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,7 +68,7 @@ public final class NodeConfigBuilder {
   }
 
   @InternalApi
-public NodeConfigBuilder name(String other) {
+  public NodeConfigBuilder name(String other) {
     this.name = other;
     return this;
   }

@@ -1,11 +1,9 @@
 package dev.converge.node.config;
 
-import dev.converge.node.config.internal.Section;
-
-import dev.converge.crdt.internal.InternalApi;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.crdt.internal.InternalApi;
+import dev.converge.node.config.internal.Section;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -27,8 +25,7 @@ import java.util.stream.Stream;
  */
 public record TlsConfig(
     Path certificate, Path key, Path authorities, Duration reload, Set<String> nodes) {
-  @InternalApi
-public static final String PATH = "converge.security.tls";
+  @InternalApi public static final String PATH = "converge.security.tls";
 
   public TlsConfig {
     nodes = Set.copyOf(nodes);

@@ -1,7 +1,7 @@
 package dev.converge.node.derived;
 
-import dev.converge.replica.logging.Loggers;
 import dev.converge.entity.internal.platform.PrivateFiles;
+import dev.converge.replica.logging.Loggers;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;

@@ -1,8 +1,8 @@
 package dev.converge.node.derived;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.replica.entity.StateReader.Reading;
 import dev.converge.entity.internal.types.Keys;
+import dev.converge.replica.entity.StateReader.Reading;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
 import java.util.HashMap;

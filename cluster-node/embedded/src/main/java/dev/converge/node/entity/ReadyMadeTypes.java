@@ -1,14 +1,12 @@
 package dev.converge.node.entity;
 
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.entity.internal.builtin.CounterType;
 import dev.converge.entity.internal.builtin.DocumentPolicy;
 import dev.converge.entity.internal.builtin.DocumentType;
-import dev.converge.node.types.Plugins;
-
-import dev.converge.crdt.internal.InternalApi;
-
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
+import dev.converge.node.types.Plugins;
 import dev.converge.replica.logging.Loggers;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,7 +28,8 @@ public final class ReadyMadeTypes {
   private static final int MAX_FAILURES = 1_000;
 
   @InternalApi
-public static final List<HostedType<?, ?, ?>> BUILT_IN = List.of(new CounterType(), new CartType());
+  public static final List<HostedType<?, ?, ?>> BUILT_IN =
+      List.of(new CounterType(), new CartType());
 
   private ReadyMadeTypes() {}
 
@@ -83,7 +82,7 @@ public static final List<HostedType<?, ?, ?>> BUILT_IN = List.of(new CounterType
   }
 
   @InternalApi
-public static DocumentPolicy policy(DocumentTypeConfig rules) {
+  public static DocumentPolicy policy(DocumentTypeConfig rules) {
     boolean isLinearizable = rules.resolver() == NodeConfig.Resolver.LINEARIZABLE;
     return new DocumentPolicy(
         isLinearizable

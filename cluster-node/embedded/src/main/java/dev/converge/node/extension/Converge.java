@@ -1,9 +1,8 @@
 package dev.converge.node.extension;
 
-import dev.converge.crdt.internal.InternalApi;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.RestartingNode;
@@ -119,7 +118,7 @@ public final class Converge implements Extension {
   }
 
   @InternalApi
-public static void startIfAbsent(ClassicActorSystemProvider system) {
+  public static void startIfAbsent(ClassicActorSystemProvider system) {
     ID.get(system).launch(NodeBuilder::startRestarting);
   }
 
@@ -178,14 +177,13 @@ public static void startIfAbsent(ClassicActorSystemProvider system) {
 
   private void discover(NodeConfig node, int firstNodes, Consumer<Collection<Member>> start) {
     ActorRef members = system.systemActorOf(Members.props(node, firstNodes, start), Members.NAME);
-    started.thenAccept(
-        running -> {
-          if (running instanceof RestartingNode restarting) {
-            restarting.onStart(it -> members.tell(it, ActorRef.noSender()));
-          } else {
-            members.tell(running, ActorRef.noSender());
-          }
-        });
+    started.thenAccept(running -> {
+      if (running instanceof RestartingNode restarting) {
+        restarting.onStart(it -> members.tell(it, ActorRef.noSender()));
+      } else {
+        members.tell(running, ActorRef.noSender());
+      }
+    });
   }
 
   private static LoadedConfig load(Config settings) {

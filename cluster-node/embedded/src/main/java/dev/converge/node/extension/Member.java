@@ -52,15 +52,8 @@ record Member(String name, Endpoint http, Endpoint remote) {
   static Config settings(Collection<Member> peers) {
     List<Map<String, Object>> all =
         peers.stream()
-            .<Map<String, Object>>map(
-                peer ->
-                    Map.of(
-                        "name",
-                        peer.name(),
-                        "http",
-                        map(peer.http()),
-                        "remote",
-                        map(peer.remote())))
+            .<Map<String, Object>>map(peer ->
+                Map.of("name", peer.name(), "http", map(peer.http()), "remote", map(peer.remote())))
             .toList();
     return ConfigFactory.parseMap(Map.of("converge.peers", all), "the members of the cluster");
   }

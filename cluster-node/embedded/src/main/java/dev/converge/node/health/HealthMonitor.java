@@ -5,13 +5,13 @@ import dev.converge.engine.internal.membership.ReplicaSet;
 import dev.converge.node.store.internal.StoreCondition;
 import dev.converge.replica.Partition;
 import dev.converge.replica.Partitions;
+import dev.converge.replica.clock.ClockLimit;
 import dev.converge.replica.connection.PeerConnections;
 import dev.converge.replica.journal.CommitFailure;
 import dev.converge.replica.journal.DatabaseAddress;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.membership.Replicas;
 import dev.converge.replica.partition.PartitionLayout;
-import dev.converge.replica.clock.ClockLimit;
 import dev.converge.replica.threads.ThreadScheduler;
 import java.io.File;
 import java.nio.file.Path;
@@ -78,8 +78,7 @@ public final class HealthMonitor implements AutoCloseable {
       Predicate<List<Partition>> isPlaced,
       boolean listsPartitions) {
     public static Placement local(PartitionLayout layout) {
-      return new Placement(
-          _ -> false, _ -> true, open -> !open.isEmpty(), layout.isPartitioned());
+      return new Placement(_ -> false, _ -> true, open -> !open.isEmpty(), layout.isPartitioned());
     }
 
     public static Placement inRegion(

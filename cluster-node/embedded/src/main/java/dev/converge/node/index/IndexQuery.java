@@ -1,18 +1,16 @@
 package dev.converge.node.index;
 
-import dev.converge.node.index.internal.IndexKeys;
-import dev.converge.node.index.internal.KeyColumns;
-import dev.converge.node.index.internal.KeyRange;
-import dev.converge.node.index.internal.TextQuery;
-import dev.converge.node.index.internal.TextRank;
-
-import dev.converge.crdt.internal.InternalApi;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.node.config.internal.IndexColumn;
+import dev.converge.node.index.internal.IndexKeys;
+import dev.converge.node.index.internal.KeyColumns;
+import dev.converge.node.index.internal.KeyRange;
 import dev.converge.node.index.internal.KeyRange.Position;
+import dev.converge.node.index.internal.TextQuery;
+import dev.converge.node.index.internal.TextRank;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.SessionToken;
 import dev.converge.replica.remote.Wire;
@@ -39,8 +37,7 @@ import org.jspecify.annotations.Nullable;
  * the JSON type of that bound, except that {@code above(null)} selects every other value.
  */
 public final class IndexQuery {
-  @InternalApi
-public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+  @InternalApi public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
   private static final int MAX_LIMIT = 1_000;
 
@@ -115,11 +112,10 @@ public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
   /** Requires the next column to have this value. Call it once for each leading column. */
   public IndexQuery equal(@Nullable Object value) {
-    return with(
-        copy -> {
-          copy.equal = IndexKeys.concat(copy.equal, column(value));
-          copy.equalColumns++;
-        });
+    return with(copy -> {
+      copy.equal = IndexKeys.concat(copy.equal, column(value));
+      copy.equalColumns++;
+    });
   }
 
   /**
@@ -191,11 +187,10 @@ public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
    * @param timeout null for ten seconds
    */
   public IndexQuery session(SessionToken token, @Nullable Duration timeout) {
-    return with(
-        copy -> {
-          copy.session = token;
-          copy.timeout = timeout;
-        });
+    return with(copy -> {
+      copy.session = token;
+      copy.timeout = timeout;
+    });
   }
 
   private static byte[] column(@Nullable Object value) {
@@ -226,7 +221,7 @@ public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
    * @throws IllegalArgumentException if the query needs more columns
    */
   @InternalApi
-public KeyRange range(List<String> paths) {
+  public KeyRange range(List<String> paths) {
     int needed = parts.equalColumns + (parts.lower == null && parts.upper == null ? 0 : 1);
     if (parts.text != null || IndexColumn.areText(paths)) {
       checkSearch(paths, needed);
@@ -291,7 +286,7 @@ public KeyRange range(List<String> paths) {
    * it.
    */
   @InternalApi
-public String cursorAfter(Position entry) {
+  public String cursorAfter(Position entry) {
     return new Position(entry.key(), entry.id() + mark()).cursor();
   }
 
@@ -304,64 +299,64 @@ public String cursorAfter(Position entry) {
 
   /** Returns the part of a range that follows the cursor. */
   @InternalApi
-public KeyRange remaining(KeyRange range) {
+  public KeyRange remaining(KeyRange range) {
     Position cursor = parts.cursor;
     return cursor == null ? range : range.following(cursor, parts.isDescending);
   }
 
   @InternalApi
-public String index() {
+  public String index() {
     return index;
   }
 
   @InternalApi
-public @Nullable TextQuery text() {
+  public @Nullable TextQuery text() {
     return parts.text;
   }
 
   @InternalApi
-public @Nullable Position after() {
+  public @Nullable Position after() {
     return parts.cursor;
   }
 
   @InternalApi
-public boolean isDescending() {
+  public boolean isDescending() {
     return parts.isDescending;
   }
 
   @InternalApi
-public Comparator<Position> order() {
+  public Comparator<Position> order() {
     return parts.isDescending ? Position.ORDER.reversed() : Position.ORDER;
   }
 
   @InternalApi
-public int maxHits() {
+  public int maxHits() {
     return parts.limit;
   }
 
   @InternalApi
-public List<String> idPrefixes() {
+  public List<String> idPrefixes() {
     return parts.prefixes;
   }
 
   @InternalApi
-public boolean hasStates() {
+  public boolean hasStates() {
     return parts.hasStates;
   }
 
   @InternalApi
-public @Nullable SessionToken token() {
+  public @Nullable SessionToken token() {
     return parts.session;
   }
 
   @InternalApi
-public Duration timeout() {
+  public Duration timeout() {
     return Objects.requireNonNullElse(parts.timeout, DEFAULT_TIMEOUT);
   }
 
   /** Writes the query for another worker, and returns {@code out}. */
   @InternalApi
-public BinaryWriter writeTo(BinaryWriter out) {
+  public BinaryWriter writeTo(BinaryWriter out) {
     // A search has no equal values and takes their place.
     TextQuery text = parts.text;
     out.writeString(index)
@@ -395,7 +390,7 @@ public BinaryWriter writeTo(BinaryWriter out) {
 
   /** Reads what {@link #writeTo} wrote. */
   @InternalApi
-public static IndexQuery read(BinaryReader in) {
+  public static IndexQuery read(BinaryReader in) {
     String index = in.readString();
     Parts parts = new Parts();
     byte[] equal = in.readBytes();

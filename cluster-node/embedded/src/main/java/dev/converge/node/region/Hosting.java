@@ -2,9 +2,7 @@ package dev.converge.node.region;
 
 import java.util.concurrent.CompletionStage;
 
-/**
- * The partitions of a worker, as its cluster places them. Thread-safe; nothing blocks.
- */
+/** The partitions of a worker, as its cluster places them. Thread-safe; nothing blocks. */
 public interface Hosting {
   /** Opens a partition in the background, and opens it again whenever it fails. */
   void assign(int partition);

@@ -102,11 +102,10 @@ public final class Leases implements AutoCloseable {
         validUntil = scheduler.nanoTime();
         if (held.remove(name, this) && !isFailing) {
           try {
-            connection.use(
-                it -> {
-                  LeaseTable.release(it, name, owner);
-                  return true;
-                });
+            connection.use(it -> {
+              LeaseTable.release(it, name, owner);
+              return true;
+            });
           } catch (SQLException e) {
             failed(e);
           }
@@ -180,12 +179,11 @@ public final class Leases implements AutoCloseable {
   private void probe() {
     long askedAt = scheduler.nanoTime();
     try {
-      connection.use(
-          it -> {
-            try (Statement statement = it.createStatement()) {
-              return statement.execute("SELECT 1");
-            }
-          });
+      connection.use(it -> {
+        try (Statement statement = it.createStatement()) {
+          return statement.execute("SELECT 1");
+        }
+      });
       reachedAt = askedAt;
     } catch (SQLException e) {
       LOG.debug("cannot reach {}", server, e);

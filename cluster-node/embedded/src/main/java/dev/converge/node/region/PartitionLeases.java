@@ -84,12 +84,11 @@ public final class PartitionLeases implements JournalLease, AutoCloseable {
   /** Returns the watched servers that respond, each as a hash, because a URL may hold a secret. */
   public Set<String> reached() {
     Set<String> hashes = new TreeSet<>();
-    servers.forEach(
-        (url, leases) -> {
-          if (leases.isReached()) {
-            hashes.add(Integer.toHexString(url.hashCode()));
-          }
-        });
+    servers.forEach((url, leases) -> {
+      if (leases.isReached()) {
+        hashes.add(Integer.toHexString(url.hashCode()));
+      }
+    });
     return hashes;
   }
 

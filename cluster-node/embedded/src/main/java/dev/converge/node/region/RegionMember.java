@@ -7,9 +7,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/**
- * A worker's membership in the Pekko cluster of its region. Thread-safe.
- */
+/** A worker's membership in the Pekko cluster of its region. Thread-safe. */
 public interface RegionMember extends Region, AutoCloseable {
   /** Present among the settings of {@link #join} if the actor system runs no application code. */
   String DEDICATED = "converge-region-dedicated";

@@ -3,8 +3,8 @@ package dev.converge.node.region;
 import com.typesafe.config.Config;
 import dev.converge.node.config.internal.RegionSettings;
 import dev.converge.node.config.internal.TimeFactor;
-import dev.converge.node.lifecycle.internal.OptionalLibrary;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.lifecycle.internal.OptionalLibrary;
 import dev.converge.replica.journal.DatabaseAddress;
 import dev.converge.replica.partition.PartitionLayout;
 import dev.converge.replica.threads.Scheduler;
@@ -27,10 +27,9 @@ public interface RegionProvider {
   static RegionProvider load(String feature) throws StartupException {
     return ServiceLoader.load(RegionProvider.class, RegionProvider.class.getClassLoader())
         .findFirst()
-        .orElseThrow(
-            () ->
-                new StartupException(
-                    OptionalLibrary.message(feature, "dev.converge:converge-sharding")));
+        .orElseThrow(() ->
+            new StartupException(
+                OptionalLibrary.message(feature, "dev.converge:converge-sharding")));
   }
 
   /**

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.platform.PrivateFiles;
 import dev.converge.pekko.SessionToken;
 import dev.converge.replica.journal.TableCommits;
 import dev.converge.replica.logging.Loggers;
-import dev.converge.entity.internal.platform.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -166,11 +166,9 @@ public final class DatabaseCheck {
           facts
               .get(index)
               .thenApply(rules::apply)
-              .exceptionally(
-                  error ->
-                      List.of(
-                          unchecked(
-                              server, ServerUrl.shown(server.url()) + " was not checked", error)))
+              .exceptionally(error ->
+                  List.of(
+                      unchecked(server, ServerUrl.shown(server.url()) + " was not checked", error)))
               .join());
     }
     return findings;

@@ -1,12 +1,12 @@
 package dev.converge.node.storage;
 
+import dev.converge.entity.internal.platform.DurableFiles;
+import dev.converge.entity.internal.platform.PrivateFiles;
 import dev.converge.replica.journal.DatabaseFile;
 import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.journal.JournalGroup;
 import dev.converge.replica.partition.PartitionId;
 import dev.converge.replica.partition.PartitionLayout;
-import dev.converge.entity.internal.platform.DurableFiles;
-import dev.converge.entity.internal.platform.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

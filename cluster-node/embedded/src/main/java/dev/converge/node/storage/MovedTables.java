@@ -64,12 +64,11 @@ final class MovedTables implements AutoCloseable {
     List<String> journal = BaseSchema.journalTables();
     String sql = "SELECT tablename FROM pg_catalog.pg_tables WHERE schemaname = ? ORDER BY 1";
     return Sql.strings(connection, sql, name).stream()
-        .filter(
-            table ->
-                !partition.isWhole()
-                    || journal.contains(table)
-                    || table.startsWith("store_")
-                    || table.equals("tables_owner"))
+        .filter(table ->
+            !partition.isWhole()
+                || journal.contains(table)
+                || table.startsWith("store_")
+                || table.equals("tables_owner"))
         .toList();
   }
 

@@ -2,8 +2,8 @@ package dev.converge.node.storage;
 
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.internal.RegionSettings;
-import dev.converge.node.lifecycle.internal.DataFolderLock;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.lifecycle.internal.DataFolderLock;
 import dev.converge.node.region.LeaseTable;
 import dev.converge.replica.journal.DatabaseAddress;
 import dev.converge.replica.partition.PartitionLayout;

@@ -1,9 +1,9 @@
 package dev.converge.node.storage;
 
 import dev.converge.node.config.NodeConfig;
-import dev.converge.replica.lifecycle.ReplicaHome;
 import dev.converge.replica.journal.JournalDatabase;
 import dev.converge.replica.journal.JournalGroup;
+import dev.converge.replica.lifecycle.ReplicaHome;
 import dev.converge.replica.partition.PartitionId;
 import dev.converge.replica.partition.PartitionLayout;
 import java.util.ArrayList;

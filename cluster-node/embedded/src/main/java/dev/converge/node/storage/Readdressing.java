@@ -41,12 +41,11 @@ public final class Readdressing {
     String listed =
         matching(configured, to).stream()
             .findFirst()
-            .orElseThrow(
-                () ->
-                    refused(
-                        ServerUrl.shown(to)
-                            + " is not in converge.region.databases; put it there in place of the"
-                            + " old URL"));
+            .orElseThrow(() ->
+                refused(
+                    ServerUrl.shown(to)
+                        + " is not in converge.region.databases; put it there in place of the"
+                        + " old URL"));
     String target = listed.equals(configured.get(0)) ? Placement.FIRST : listed;
     try (RegionLock lock = RegionLock.setup(first);
         RegionLock moves = RegionLock.move(first)) {

@@ -43,7 +43,8 @@ final class RegionLock implements AutoCloseable {
         coalesce(host(client_addr), 'an unknown address'), pid)
       FROM pg_catalog.pg_locks JOIN pg_catalog.pg_stat_activity USING (pid)
       WHERE locktype = 'advisory' AND granted AND database = datid AND datname = current_database()
-        AND classid::bigint = ? AND objid::bigint = ? AND objsubid = 2""";
+        AND classid::bigint = ? AND objid::bigint = ? AND objsubid = 2\
+      """;
 
   private final DatabaseAddress first;
   private final Connection connection;

@@ -69,11 +69,10 @@ final class RegionSetup {
                 .formatted(config.name(), server));
       }
     }
-    lock.transaction(
-        (connection, _) -> {
-          placement.create(connection);
-          return placement;
-        });
+    lock.transaction((connection, _) -> {
+      placement.create(connection);
+      return placement;
+    });
   }
 
   /** Turns a node's database into a region's. Its partitions stay where they are. */
@@ -100,14 +99,13 @@ final class RegionSetup {
               .formatted(config.name(), first));
     }
     prepare(first, first);
-    lock.transaction(
-        (connection, base) -> {
-          if (layout.isPartitioned() && Sql.hasTable(connection, base, STORE)) {
-            divideStore(connection, first, layout, base);
-          }
-          Placement.even(first, List.of(first.url()), layout.count()).create(connection);
-          return base;
-        });
+    lock.transaction((connection, base) -> {
+      if (layout.isPartitioned() && Sql.hasTable(connection, base, STORE)) {
+        divideStore(connection, first, layout, base);
+      }
+      Placement.even(first, List.of(first.url()), layout.count()).create(connection);
+      return base;
+    });
   }
 
   private static boolean wasClosed(

@@ -1,11 +1,11 @@
 package dev.converge.node.storage;
 
+import dev.converge.entity.internal.platform.PrivateFiles;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.internal.RegionSettings;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.replica.journal.JournalDatabase;
 import dev.converge.replica.partition.PartitionLayout;
-import dev.converge.entity.internal.platform.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

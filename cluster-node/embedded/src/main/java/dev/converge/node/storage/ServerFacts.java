@@ -54,7 +54,8 @@ record ServerFacts(
           AND tablename IN ('event_log', 'converge_partitions', 'converge_placement')),
         current_setting('transaction_read_only') = 'on',
         current_setting('synchronous_commit') = 'local'
-          AND current_setting('synchronous_standby_names') <> ''""";
+          AND current_setting('synchronous_standby_names') <> ''\
+      """;
 
   private static final String DISABLED =
       "SELECT name FROM unnest(ARRAY['fsync', 'full_page_writes']) AS name"
@@ -66,7 +67,8 @@ record ServerFacts(
       WHERE relname IN ('event_log', 'store_part', 'converge_placement', 'converge_leases')
         AND current_schema() IN (nspname, regexp_replace(nspname, '_p[0-9]+$', ''))
         AND NOT (has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'INSERT'))
-      ORDER BY 1""";
+      ORDER BY 1\
+      """;
 
   private static final String LIMIT =
       """
@@ -81,7 +83,8 @@ record ServerFacts(
         UNION ALL SELECT 'the CONNECTION LIMIT of the database', datconnlimit,
           (SELECT count(*) FROM others WHERE others.datname = d.datname)
           FROM pg_database d WHERE datname = current_database()) AS limits
-      WHERE value >= 0 ORDER BY 3 LIMIT 1""";
+      WHERE value >= 0 ORDER BY 3 LIMIT 1\
+      """;
 
   /** Reads the facts on a connection of its own, and changes nothing. */
   static ServerFacts read(DatabaseAddress server) throws SQLException {

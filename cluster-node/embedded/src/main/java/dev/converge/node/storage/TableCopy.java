@@ -24,28 +24,33 @@ record TableCopy(Connection from, Connection to, String table) {
         || coalesce(' DEFAULT ' || pg_get_expr(adbin, adrelid), '')
         || CASE WHEN attnotnull THEN ' NOT NULL' ELSE '' END
       FROM pg_attribute LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
-      WHERE attrelid = ?::regclass AND attnum > 0 AND NOT attisdropped ORDER BY attnum""";
+      WHERE attrelid = ?::regclass AND attnum > 0 AND NOT attisdropped ORDER BY attnum\
+      """;
 
   private static final String BINARY_COLUMNS =
       """
       SELECT quote_ident(attname) FROM pg_attribute
-      WHERE attrelid = ?::regclass AND atttypid = 'bytea'::regtype""";
+      WHERE attrelid = ?::regclass AND atttypid = 'bytea'::regtype\
+      """;
 
   private static final String CONSTRAINTS =
       """
       SELECT 'ADD CONSTRAINT ' || quote_ident(conname) || ' ' || pg_get_constraintdef(oid)
-      FROM pg_constraint WHERE conrelid = ?::regclass AND contype IN ('p', 'u', 'c')""";
+      FROM pg_constraint WHERE conrelid = ?::regclass AND contype IN ('p', 'u', 'c')\
+      """;
 
   private static final String INDEXES =
       """
       SELECT pg_get_indexdef(indexrelid, 0, true) FROM pg_index WHERE indrelid = ?::regclass
-        AND NOT EXISTS (SELECT 1 FROM pg_constraint WHERE conindid = indexrelid)""";
+        AND NOT EXISTS (SELECT 1 FROM pg_constraint WHERE conindid = indexrelid)\
+      """;
 
   /** The number of rows, and a sum of their hashes, which does not depend on their order. */
   private static final String DIGEST =
       """
       SELECT count(*) || ' rows with the checksum ' || coalesce(sum(('x' || left(encode(sha256(
-        convert_to(ROW(t.*)::text, 'UTF8')), 'hex'), 15))::bit(60)::bigint), 0) FROM %s t""";
+        convert_to(ROW(t.*)::text, 'UTF8')), 'hex'), 15))::bit(60)::bigint), 0) FROM %s t\
+      """;
 
   private String name() {
     return Sql.quoted(table);

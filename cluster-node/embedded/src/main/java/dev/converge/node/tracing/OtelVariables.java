@@ -68,10 +68,8 @@ final class OtelVariables {
     String reason = reason(error);
     List<String> named =
         values.keySet().stream()
-            .filter(
-                name ->
-                    variable(reason).contains(name)
-                        || reason.contains(values.getOrDefault(name, name)))
+            .filter(name ->
+                variable(reason).contains(name) || reason.contains(values.getOrDefault(name, name)))
             .toList();
     return "check " + String.join(", ", named.isEmpty() ? values.keySet() : named) + ": " + reason;
   }

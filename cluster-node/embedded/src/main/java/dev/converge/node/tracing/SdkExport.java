@@ -27,11 +27,10 @@ final class SdkExport {
             .disableShutdownHook() // the node ends before it
             .addPropertiesSupplier(() -> DEFAULTS)
             .addPropertiesCustomizer(_ -> overrides)
-            .addResourceCustomizer(
-                (resource, _) ->
-                    resource.toBuilder()
-                        .put(AttributeKey.stringKey("service.instance.id"), node)
-                        .build())
+            .addResourceCustomizer((resource, _) ->
+                resource.toBuilder()
+                    .put(AttributeKey.stringKey("service.instance.id"), node)
+                    .build())
             .build()
             .getOpenTelemetrySdk();
   }

@@ -4,12 +4,11 @@ import dev.converge.entity.internal.builtin.ListType;
 import dev.converge.entity.internal.builtin.TextType;
 import dev.converge.entity.internal.builtin.ValueType;
 import dev.converge.entity.internal.builtin.YDocType;
+import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.entity.ClaimType;
 import dev.converge.node.entity.EscrowType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.LeaseType;
-
-import dev.converge.node.config.EntitiesConfig;
 import dev.converge.pekko.EntityType;
 import java.util.ArrayList;
 import java.util.Collection;

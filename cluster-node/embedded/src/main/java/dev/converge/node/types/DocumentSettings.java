@@ -3,11 +3,10 @@ package dev.converge.node.types;
 import dev.converge.entity.internal.builtin.DocumentExpiry;
 import dev.converge.entity.internal.builtin.DocumentPolicy;
 import dev.converge.entity.internal.builtin.DocumentType;
+import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
+import dev.converge.node.config.internal.LifetimeSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.ReadyMadeTypes;
-
-import dev.converge.node.config.internal.LifetimeSettings;
-import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.replication.PeerRequests;
@@ -130,14 +129,13 @@ public final class DocumentSettings {
     for (Copy copy : copies) {
       copy.log
           .putState(NAME, next.encode())
-          .exceptionally(
-              error -> {
-                LOG.warn(
-                    "cannot store the initial document settings; they will be requested again"
-                        + " at the next start",
-                    error);
-                return null;
-              });
+          .exceptionally(error -> {
+            LOG.warn(
+                "cannot store the initial document settings; they will be requested again"
+                    + " at the next start",
+                error);
+            return null;
+          });
       if (!next.first().equals(before.first())) {
         copy.reload.run();
       }
@@ -185,11 +183,10 @@ public final class DocumentSettings {
       CompletableFuture<?>[] answers =
           peers.peers().stream()
               .map(peer -> peers.ask(peer, NAME, new byte[0], ANSWER_LIMIT))
-              .map(
-                  answer ->
-                      answer
-                          .thenAccept(bytes -> adopt(this, FirstSettings.decode(bytes)))
-                          .toCompletableFuture())
+              .map(answer ->
+                  answer
+                      .thenAccept(bytes -> adopt(this, FirstSettings.decode(bytes)))
+                      .toCompletableFuture())
               .toArray(CompletableFuture<?>[]::new);
       CompletableFuture.allOf(answers)
           .whenCompleteAsync(

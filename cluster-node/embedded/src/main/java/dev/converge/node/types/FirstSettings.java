@@ -1,9 +1,8 @@
 package dev.converge.node.types;
 
-import dev.converge.entity.internal.builtin.DocumentPolicy;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.entity.internal.builtin.DocumentPolicy;
 import dev.converge.entity.internal.builtin.DocumentPolicy.Resolver;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
@@ -28,13 +27,12 @@ record FirstSettings(boolean isSettled, Map<String, Integer> first, Set<String> 
   FirstSettings with(Map<String, DocumentPolicy> configured) {
     Map<String, Integer> codes = new HashMap<>(first);
     Set<String> escalating = new TreeSet<>(manual);
-    configured.forEach(
-        (type, policy) -> {
-          codes.putIfAbsent(type, policy.code());
-          if (policy.resolver() == Resolver.MANUAL) {
-            escalating.add(type);
-          }
-        });
+    configured.forEach((type, policy) -> {
+      codes.putIfAbsent(type, policy.code());
+      if (policy.resolver() == Resolver.MANUAL) {
+        escalating.add(type);
+      }
+    });
     return new FirstSettings(isSettled, codes, escalating);
   }
 

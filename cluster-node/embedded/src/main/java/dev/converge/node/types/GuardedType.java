@@ -1,21 +1,20 @@
 package dev.converge.node.types;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.engine.fold.UserCodeException;
+import dev.converge.engine.internal.fold.UserCode;
+import dev.converge.entity.internal.StoredStates;
 import dev.converge.entity.internal.builtin.Document;
 import dev.converge.entity.internal.builtin.DocumentType;
 import dev.converge.entity.internal.builtin.KeyedJson;
+import dev.converge.entity.internal.json.Form;
 import dev.converge.node.entity.DerivedType;
 import dev.converge.node.entity.HostedType;
-
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.engine.internal.fold.UserCode;
-import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
-import dev.converge.entity.internal.json.Form;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.EntityType;
-import dev.converge.entity.internal.StoredStates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

@@ -1,25 +1,22 @@
 package dev.converge.node.types;
 
+import com.typesafe.config.Config;
+import dev.converge.entity.internal.EntityLifetime;
 import dev.converge.entity.internal.builtin.BuiltInLifetimes;
 import dev.converge.entity.internal.builtin.DocumentType;
+import dev.converge.node.config.InvalidConfigException;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.internal.AccessSettings;
+import dev.converge.node.config.internal.LifetimeSettings;
 import dev.converge.node.entity.CartType;
 import dev.converge.node.entity.HostedType;
-
-import com.typesafe.config.Config;
-import dev.converge.node.config.internal.AccessSettings;
-import dev.converge.node.config.InvalidConfigException;
-import dev.converge.node.config.internal.LifetimeSettings;
-import dev.converge.node.config.NodeConfig;
-import dev.converge.entity.internal.EntityLifetime;
 import dev.converge.pekko.EntityType;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/**
- * Combines the lifetimes that types declare with those of the configuration.
- */
+/** Combines the lifetimes that types declare with those of the configuration. */
 public final class Lifetimes {
   private Lifetimes() {}
 
@@ -101,14 +98,13 @@ public final class Lifetimes {
     }
     access
         .rules()
-        .forEach(
-            (heir, rules) -> {
-              boolean isChild = !rules.containsKey(AccessSettings.LIKE);
-              if (AccessSettings.parentsOf(rules).contains(type) && (expires || isChild)) {
-                throw new IllegalArgumentException(
-                    "entity type '%s' cannot %s, because converge.access.%s takes its permissions from it; remove that from its lifetime"
-                        .formatted(type, expires ? "expire" : "be purged", heir));
-              }
-            });
+        .forEach((heir, rules) -> {
+          boolean isChild = !rules.containsKey(AccessSettings.LIKE);
+          if (AccessSettings.parentsOf(rules).contains(type) && (expires || isChild)) {
+            throw new IllegalArgumentException(
+                "entity type '%s' cannot %s, because converge.access.%s takes its permissions from it; remove that from its lifetime"
+                    .formatted(type, expires ? "expire" : "be purged", heir));
+          }
+        });
   }
 }

@@ -1,9 +1,8 @@
 package dev.converge.node.types;
 
 import dev.converge.node.entity.HostedType;
-
-import dev.converge.replica.logging.Loggers;
 import dev.converge.pekko.migration.MigrationAdapter;
+import dev.converge.replica.logging.Loggers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.MalformedURLException;

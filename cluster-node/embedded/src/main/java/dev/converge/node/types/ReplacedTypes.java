@@ -1,10 +1,10 @@
 package dev.converge.node.types;
 
-import dev.converge.node.entity.HostedType;
-import dev.converge.node.entity.ReadyMadeTypes;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.converge.entity.internal.types.WireException;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.entity.ReadyMadeTypes;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EventCodec;
 import dev.converge.pekko.IncompatibleDataException;
@@ -12,7 +12,6 @@ import dev.converge.pekko.StateCodec;
 import dev.converge.replica.journal.DamagedRowException;
 import dev.converge.replica.journal.JournalDatabase;
 import dev.converge.replica.logging.Loggers;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LoggedEvent;
 import java.util.Arrays;

@@ -1,10 +1,9 @@
 package dev.converge.node.wiring;
 
-import dev.converge.node.ActorPlugin;
-import dev.converge.node.ConvergeNode;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.ActorPlugin;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.replica.logging.Loggers;
 import java.util.ArrayList;

@@ -64,12 +64,11 @@ final class LagWatch {
     return CompletableFuture.allOf(
         open.stream()
             .map(Partition::replicas)
-            .map(
-                replicas ->
-                    replicas
-                        .majorityHolds(MAJORITY_TIMEOUT)
-                        .thenCompose(_ -> replicas.catchUp(CATCH_UP_TIMEOUT))
-                        .toCompletableFuture())
+            .map(replicas ->
+                replicas
+                    .majorityHolds(MAJORITY_TIMEOUT)
+                    .thenCompose(_ -> replicas.catchUp(CATCH_UP_TIMEOUT))
+                    .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new));
   }
 

@@ -1,5 +1,6 @@
 package dev.converge.node.wiring;
 
+import dev.converge.entity.internal.platform.PrivateFiles;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.internal.RegionSettings;
 import dev.converge.node.config.internal.TimeFactor;
@@ -8,12 +9,11 @@ import dev.converge.node.region.PartitionLeases;
 import dev.converge.node.region.RegionMember;
 import dev.converge.node.region.RegionProvider;
 import dev.converge.node.storage.RegionDatabases;
-import dev.converge.replica.lifecycle.ReplicaHome;
 import dev.converge.replica.journal.DatabaseAddress;
 import dev.converge.replica.journal.JournalGroup;
+import dev.converge.replica.lifecycle.ReplicaHome;
 import dev.converge.replica.partition.PartitionId;
 import dev.converge.replica.partition.PartitionLayout;
-import dev.converge.entity.internal.platform.PrivateFiles;
 import dev.converge.replica.threads.Scheduler;
 import java.nio.file.Files;
 import java.util.List;

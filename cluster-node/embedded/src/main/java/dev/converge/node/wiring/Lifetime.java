@@ -1,7 +1,6 @@
 package dev.converge.node.wiring;
 
 import dev.converge.node.ConvergeNode;
-
 import java.util.concurrent.CompletableFuture;
 
 /**

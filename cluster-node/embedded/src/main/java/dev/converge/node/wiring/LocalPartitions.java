@@ -1,14 +1,13 @@
 package dev.converge.node.wiring;
 
 import dev.converge.node.ConvergeNode;
-
 import dev.converge.node.wiring.OpenPartitions.State;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.replica.Partition;
 import dev.converge.replica.Partitions;
-import dev.converge.replica.lifecycle.ReplicaHome;
 import dev.converge.replica.journal.FencedException;
 import dev.converge.replica.journal.JournalDatabase;
+import dev.converge.replica.lifecycle.ReplicaHome;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.partition.PartitionId;
 import dev.converge.replica.partition.PartitionLayout;

@@ -1,16 +1,16 @@
 package dev.converge.node.wiring;
 
-import dev.converge.node.config.internal.AccessSettings;
+import dev.converge.entity.internal.EntityLifetime;
 import dev.converge.node.config.EdgeConfig;
-import dev.converge.node.config.internal.FileSettings;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.internal.AccessSettings;
+import dev.converge.node.config.internal.FileSettings;
 import dev.converge.node.config.internal.WebhookSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.index.internal.IndexDefinition;
-import dev.converge.node.lifecycle.internal.OptionalLibrary;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.entity.internal.EntityLifetime;
+import dev.converge.node.lifecycle.internal.OptionalLibrary;
 import dev.converge.pekko.EntityType;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.List;

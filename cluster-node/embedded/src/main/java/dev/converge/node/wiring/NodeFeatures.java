@@ -2,6 +2,7 @@ package dev.converge.node.wiring;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.entity.internal.EntityLifetime;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.index.internal.IndexDefinition;
 import dev.converge.node.index.internal.IndexService;
@@ -9,7 +10,6 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.PartitionLeases;
 import dev.converge.node.region.RegionMember;
 import dev.converge.pekko.Entities;
-import dev.converge.entity.internal.EntityLifetime;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NodeClock;
 import dev.converge.replica.Partitions;

@@ -1,17 +1,16 @@
 package dev.converge.node.wiring;
 
-import dev.converge.node.ConvergeNode;
-
 import com.typesafe.config.Config;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.cluster.internal.Exposure;
-import dev.converge.node.config.internal.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.internal.NetworkConfig;
 import dev.converge.node.config.internal.PartitionSettings;
 import dev.converge.node.config.internal.RetirementSettings;
 import dev.converge.node.config.internal.TimeFactor;
+import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.lifecycle.internal.DataFolderLock;
 import dev.converge.node.lifecycle.internal.OptionalLibrary;
-import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.security.NodeTls;
 import dev.converge.node.storage.DatabaseCheck;
 import dev.converge.node.tracing.Telemetry;

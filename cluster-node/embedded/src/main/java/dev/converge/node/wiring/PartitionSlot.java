@@ -1,7 +1,6 @@
 package dev.converge.node.wiring;
 
 import dev.converge.node.ConvergeNode;
-
 import dev.converge.replica.Partition;
 import dev.converge.replica.lifecycle.ReplicaHome;
 import dev.converge.replica.logging.Loggers;

@@ -1,9 +1,8 @@
 package dev.converge.node.wiring;
 
+import com.typesafe.config.Config;
 import dev.converge.node.ActorPlugin;
 import dev.converge.node.ConvergeNode;
-
-import com.typesafe.config.Config;
 import dev.converge.node.actors.ActorCluster;
 import dev.converge.node.lifecycle.internal.OptionalLibrary;
 import dev.converge.replica.logging.Loggers;

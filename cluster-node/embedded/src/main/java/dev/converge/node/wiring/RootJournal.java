@@ -1,7 +1,6 @@
 package dev.converge.node.wiring;
 
 import dev.converge.node.ConvergeNode;
-
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.replica.journal.FencedException;
 import dev.converge.replica.journal.JournalBinding;

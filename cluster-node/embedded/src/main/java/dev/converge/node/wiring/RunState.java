@@ -1,7 +1,6 @@
 package dev.converge.node.wiring;
 
 import dev.converge.node.ConvergeNode;
-
 import dev.converge.node.health.Cause;
 import java.time.Duration;
 import java.time.Instant;

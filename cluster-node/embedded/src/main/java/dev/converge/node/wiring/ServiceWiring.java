@@ -18,9 +18,7 @@ import dev.converge.replica.requests.NodeRequests;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/**
- * The services on top of a node's partitions, and the reports on all its parts.
- */
+/** The services on top of a node's partitions, and the reports on all its parts. */
 public record ServiceWiring(
     IndexService indexes,
     NodeStore store,
@@ -74,12 +72,11 @@ public record ServiceWiring(
             partitions,
             partitions::detail,
             worker
-                .map(
-                    it ->
-                        HealthMonitor.Placement.inRegion(
-                            partitions,
-                            it.member()::isServedElsewhere,
-                            number -> partitions.state(number).isFailure()))
+                .map(it ->
+                    HealthMonitor.Placement.inRegion(
+                        partitions,
+                        it.member()::isServedElsewhere,
+                        number -> partitions.state(number).isFailure()))
                 .orElseGet(() -> HealthMonitor.Placement.local(partitions.layout())),
             connections,
             store.condition(),
@@ -95,11 +92,10 @@ public record ServiceWiring(
             monitor.health(
                 run.transition()
                     .or(() -> worker.flatMap(WorkerWiring::absence))
-                    .or(
-                        () ->
-                            readiness.isReached() && setup.isPrepared().getAsBoolean()
-                                ? Optional.empty()
-                                : Optional.of(Cause.STARTING)));
+                    .or(() ->
+                        readiness.isReached() && setup.isPrepared().getAsBoolean()
+                            ? Optional.empty()
+                            : Optional.of(Cause.STARTING)));
     Optional<RegionMember> member = worker.map(WorkerWiring::member);
     member.ifPresent(it -> ReplicaCalls.serve(it, partitions));
     ServiceWiring services = new ServiceWiring(indexes, store, cluster, monitor, health);

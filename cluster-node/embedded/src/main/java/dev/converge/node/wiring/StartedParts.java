@@ -1,7 +1,6 @@
 package dev.converge.node.wiring;
 
 import dev.converge.node.ConvergeNode;
-
 import dev.converge.replica.logging.Loggers;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -13,9 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 
-/**
- * The running parts of a node, which stop in the reverse order of their start. Not thread-safe.
- */
+/** The running parts of a node, which stop in the reverse order of their start. Not thread-safe. */
 public final class StartedParts {
   public static final Duration STEP_LIMIT = Duration.ofSeconds(5);
   private static final Logger LOG = Loggers.of(ConvergeNode.class);

@@ -1,14 +1,12 @@
 package dev.converge.node.wiring;
 
-import dev.converge.node.ConvergeNode;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.DatabaseConfig;
-import dev.converge.node.config.internal.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.internal.NetworkConfig;
 import dev.converge.node.config.internal.PekkoManifests;
-import dev.converge.node.types.DocumentSettings;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.PartitionLeases;
 import dev.converge.node.region.RegionMember;
@@ -18,13 +16,14 @@ import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.storage.RegionDatabases;
 import dev.converge.node.storage.RestoreMark;
 import dev.converge.node.storage.StoredLayout;
+import dev.converge.node.types.DocumentSettings;
 import dev.converge.pekko.Entities;
-import dev.converge.replica.lifecycle.ReplicaHome;
 import dev.converge.replica.SharedResources;
 import dev.converge.replica.journal.DatabaseAddress;
 import dev.converge.replica.journal.JournalBinding;
 import dev.converge.replica.journal.JournalGroup;
 import dev.converge.replica.journal.Servers;
+import dev.converge.replica.lifecycle.ReplicaHome;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.memory.MemoryBudget;
 import dev.converge.replica.partition.PartitionId;

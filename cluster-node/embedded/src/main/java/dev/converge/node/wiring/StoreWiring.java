@@ -45,12 +45,11 @@ final class StoreWiring {
     if (database != null) {
       storage
           .partitions()
-          .onOpen(
-              partition -> {
-                if (partition.id().number() == 0) {
-                  partition.database().countTableCommits(database::commits);
-                }
-              });
+          .onOpen(partition -> {
+            if (partition.id().number() == 0) {
+              partition.database().countTableCommits(database::commits);
+            }
+          });
     }
     ReplicatedStore store =
         new ReplicatedStore(
@@ -77,13 +76,12 @@ final class StoreWiring {
             () -> partitions.open().stream().anyMatch(it -> it.replicas().isSplit()));
     store
         .condition()
-        .refuseWritesFor(
-            () -> {
-              if (replication.connections().duplicate().isPresent()) {
-                return Cause.DUPLICATE_NAME.summary();
-              }
-              return replication.clock().limit().refusal();
-            });
+        .refuseWritesFor(() -> {
+          if (replication.connections().duplicate().isPresent()) {
+            return Cause.DUPLICATE_NAME.summary();
+          }
+          return replication.clock().limit().refusal();
+        });
     SameSetTransport transport =
         new SameSetTransport(
             replication.connections().channel(Channels.STORE), PartitionId::replicaName);
@@ -110,24 +108,22 @@ final class StoreWiring {
     lifetime.add("store", store::close);
     storage
         .partitions()
-        .onOpen(
-            partition -> {
-              PartitionTransport transport =
-                  Channels.store(replication.connections(), partition.id());
-              partition.onClose(transport::close);
-              SameSetTransport sameSet = new SameSetTransport(transport, (_, replica) -> replica);
-              sameSet.follow(partition);
-              StoreMembers members = new StoreMembers(() -> List.of(partition));
-              store.host(
-                  partition,
-                  () ->
-                      new RegionStore.Peers(
-                          sameSet,
-                          initialNodes(config, List.of(partition), members),
-                          members::names,
-                          members::isRetired),
-                  ((PartitionHost) partition)::fail);
-            });
+        .onOpen(partition -> {
+          PartitionTransport transport = Channels.store(replication.connections(), partition.id());
+          partition.onClose(transport::close);
+          SameSetTransport sameSet = new SameSetTransport(transport, (_, replica) -> replica);
+          sameSet.follow(partition);
+          StoreMembers members = new StoreMembers(() -> List.of(partition));
+          store.host(
+              partition,
+              () ->
+                  new RegionStore.Peers(
+                      sameSet,
+                      initialNodes(config, List.of(partition), members),
+                      members::names,
+                      members::isRetired),
+              ((PartitionHost) partition)::fail);
+        });
     return store;
   }
 

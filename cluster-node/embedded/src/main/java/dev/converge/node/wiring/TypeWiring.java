@@ -1,22 +1,22 @@
 package dev.converge.node.wiring;
 
+import dev.converge.entity.internal.EntityLifetime;
+import dev.converge.entity.internal.StorableTypes;
+import dev.converge.node.config.InvalidConfigException;
+import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.internal.AccessSettings;
 import dev.converge.node.config.internal.IndexSettings;
-import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.internal.LifetimeSettings;
-import dev.converge.node.config.NodeConfig;
-import dev.converge.node.types.CrdtTypes;
 import dev.converge.node.entity.HostedType;
-import dev.converge.node.types.Lifetimes;
-import dev.converge.node.types.Plugins;
 import dev.converge.node.entity.ReadyMadeTypes;
 import dev.converge.node.index.internal.IndexDefinition;
-import dev.converge.node.lifecycle.internal.OptionalLibrary;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.entity.internal.EntityLifetime;
+import dev.converge.node.lifecycle.internal.OptionalLibrary;
+import dev.converge.node.types.CrdtTypes;
+import dev.converge.node.types.Lifetimes;
+import dev.converge.node.types.Plugins;
 import dev.converge.pekko.EntityType;
 import dev.converge.replica.Partitions;
-import dev.converge.entity.internal.StorableTypes;
 import dev.converge.replica.entity.ActorLink;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.remote.Region;
@@ -70,11 +70,10 @@ public record TypeWiring(
                     LifetimeSettings.from(setup.raw(), config)));
     served.addAll(setup.servedTypes());
     Stream.concat(setup.ownTypes().stream(), served.stream().map(HostedType::type))
-        .forEach(
-            type -> {
-              ActorLink.Spawner.serializeWith(type, storage.system(), false);
-              var unused = StorableTypes.check(type); // each partition lists the warnings
-            });
+        .forEach(type -> {
+          ActorLink.Spawner.serializeWith(type, storage.system(), false);
+          var unused = StorableTypes.check(type); // each partition lists the warnings
+        });
     served.forEach(HostedType::commands); // those of an actor type are derived only now
     features.addServedTypes(served);
     List<HostedType<?, ?, ?>> hosted =

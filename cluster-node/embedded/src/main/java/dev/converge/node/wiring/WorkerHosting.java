@@ -21,11 +21,10 @@ final class WorkerHosting implements Hosting {
 
   WorkerHosting(WorkerPartitions partitions, Scheduler scheduler) {
     this.partitions = partitions;
-    partitions.onOpen(
-        partition -> {
-          long end = scheduler.nanoTime() + SETTLING_NANOS;
-          settling.put(partition.id().number(), () -> scheduler.nanoTime() - end > 0);
-        });
+    partitions.onOpen(partition -> {
+      long end = scheduler.nanoTime() + SETTLING_NANOS;
+      settling.put(partition.id().number(), () -> scheduler.nanoTime() - end > 0);
+    });
   }
 
   @Override

@@ -68,12 +68,10 @@ final class WorkerLag {
     long now = wallMillis.getAsLong();
     StringJoiner entries = new StringJoiner(",");
     // Whole seconds, so that the value changes only with a round.
-    published.forEach(
-        (number, watch) ->
-            watch
-                .age()
-                .ifPresent(
-                    age -> entries.add(number + ":" + (now - age.toMillis()) / 1_000 * 1_000)));
+    published.forEach((number, watch) ->
+        watch
+            .age()
+            .ifPresent(age -> entries.add(number + ":" + (now - age.toMillis()) / 1_000 * 1_000)));
     return entries.toString();
   }
 

@@ -1,10 +1,9 @@
 package dev.converge.node.wiring;
 
 import dev.converge.node.ConvergeNode;
-
-import dev.converge.node.wiring.OpenPartitions.State;
 import dev.converge.node.region.Hosting;
 import dev.converge.node.region.PartitionLeases;
+import dev.converge.node.wiring.OpenPartitions.State;
 import dev.converge.replica.Partition;
 import dev.converge.replica.lifecycle.ReplicaHome;
 import dev.converge.replica.logging.Loggers;

@@ -1,9 +1,8 @@
 package dev.converge.node.wiring;
 
-import dev.converge.node.ConvergeNode;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.health.Cause;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.RegionMember;

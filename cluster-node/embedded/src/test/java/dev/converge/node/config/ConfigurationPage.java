@@ -289,17 +289,15 @@ final class ConfigurationPage {
       section = section.substring(0, section.lastIndexOf('.') + 1);
       tables.computeIfAbsent(section, none -> new ArrayList<>()).add(row(key, section));
     }
-    tables.forEach(
-        (section, rows) -> {
-          page.append("\n## `converge")
-              .append(section.isEmpty() ? "" : "." + section.substring(0, section.length() - 1))
-              .append("`\n\n");
-          String said = sections.getOrDefault(section, "");
-          page.append(said.isEmpty() || section.isEmpty() ? "" : said + "\n\n");
-          page.append(
-              "| Key | Default | Allowed values | Description |\n| --- | --- | --- | --- |\n");
-          rows.forEach(page::append);
-        });
+    tables.forEach((section, rows) -> {
+      page.append("\n## `converge")
+          .append(section.isEmpty() ? "" : "." + section.substring(0, section.length() - 1))
+          .append("`\n\n");
+      String said = sections.getOrDefault(section, "");
+      page.append(said.isEmpty() || section.isEmpty() ? "" : said + "\n\n");
+      page.append("| Key | Default | Allowed values | Description |\n| --- | --- | --- | --- |\n");
+      rows.forEach(page::append);
+    });
     return page.append(FOOT).toString();
   }
 

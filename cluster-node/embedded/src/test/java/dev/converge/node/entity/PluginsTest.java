@@ -1,13 +1,12 @@
 package dev.converge.node.entity;
 
-import dev.converge.node.types.Plugins;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.node.types.Plugins;
 import java.io.IOException;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.Key;
+import dev.converge.node.store.StoreType;
+import dev.converge.node.store.Writer;
 import dev.converge.node.store.internal.LocalStore;
 import dev.converge.node.store.internal.StoreExpiry;
 import dev.converge.node.store.internal.StoreLimits;
-import dev.converge.node.store.StoreType;
 import dev.converge.node.store.internal.Subscriptions;
-import dev.converge.node.store.Writer;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.pekko.NodeClock;
 import dev.converge.replica.memory.MemoryBudget;

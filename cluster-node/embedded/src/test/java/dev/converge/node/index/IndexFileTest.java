@@ -1,14 +1,5 @@
 package dev.converge.node.index;
 
-import dev.converge.node.index.internal.EntityEntries;
-import dev.converge.node.index.internal.IndexDefinition;
-import dev.converge.node.index.internal.IndexFile;
-import dev.converge.node.index.internal.IndexKeys;
-import dev.converge.node.index.internal.IndexReads;
-import dev.converge.node.index.internal.IndexedType;
-import dev.converge.node.index.internal.KeyRange;
-import dev.converge.node.index.internal.Values;
-
 import static dev.converge.node.index.internal.Values.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -19,14 +10,22 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.EventContext;
-import dev.converge.node.derived.Renewal;
+import dev.converge.entity.internal.StoredStates;
 import dev.converge.entity.internal.builtin.ListType;
+import dev.converge.node.derived.Renewal;
+import dev.converge.node.index.internal.EntityEntries;
+import dev.converge.node.index.internal.IndexDefinition;
+import dev.converge.node.index.internal.IndexFile;
+import dev.converge.node.index.internal.IndexKeys;
+import dev.converge.node.index.internal.IndexReads;
+import dev.converge.node.index.internal.IndexedType;
+import dev.converge.node.index.internal.KeyRange;
 import dev.converge.node.index.internal.KeyRange.Position;
+import dev.converge.node.index.internal.Values;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.entity.internal.StoredStates;
 import dev.converge.replica.entity.StateReader.Reading;
 import dev.converge.replica.journal.JournalGroup;
 import dev.converge.replica.partition.PartitionLayout;
@@ -119,15 +118,9 @@ public class IndexFileTest {
       throws SQLException {
     KeyRange range = query.remaining(query.range(index.paths()));
     int number = file.stored(index).number();
-    return file.read(
-        connection ->
-            IndexReads.scan(
-                connection,
-                number,
-                range,
-                query.idPrefixes(),
-                query.isDescending(),
-                query.maxHits()));
+    return file.read(connection ->
+        IndexReads.scan(
+            connection, number, range, query.idPrefixes(), query.isDescending(), query.maxHits()));
   }
 
   private static List<String> ids(IndexFile file, IndexDefinition index, IndexQuery query)
@@ -142,13 +135,12 @@ public class IndexFileTest {
   }
 
   private static String value(IndexFile file, String sql) throws SQLException {
-    return file.read(
-        connection -> {
-          try (Statement statement = connection.createStatement();
-              ResultSet row = statement.executeQuery(sql)) {
-            return row.next() ? row.getString(1) : "";
-          }
-        });
+    return file.read(connection -> {
+      try (Statement statement = connection.createStatement();
+          ResultSet row = statement.executeQuery(sql)) {
+        return row.next() ? row.getString(1) : "";
+      }
+    });
   }
 
   @Test
@@ -209,13 +201,12 @@ public class IndexFileTest {
         }
         boolean anyType = (hasLower && hasUpper) || bound.isNull();
         matches =
-            matches.and(
-                row -> {
-                  JsonNode value = equal == 0 ? row.a() : row.b();
-                  int order = sign * Values.compare(value, bound);
-                  return (order > 0 || (order == 0 && isInclusive))
-                      && (anyType || Values.type(value) == Values.type(bound));
-                });
+            matches.and(row -> {
+              JsonNode value = equal == 0 ? row.a() : row.b();
+              int order = sign * Values.compare(value, bound);
+              return (order > 0 || (order == 0 && isInclusive))
+                  && (anyType || Values.type(value) == Values.type(bound));
+            });
       }
     }
     if (random.nextInt(3) == 0) {

@@ -1,15 +1,5 @@
 package dev.converge.node.index;
 
-import dev.converge.node.index.internal.EntityEntries;
-import dev.converge.node.index.internal.IndexDefinition;
-import dev.converge.node.index.internal.IndexFile;
-import dev.converge.node.index.internal.IndexReads;
-import dev.converge.node.index.internal.IndexedType;
-import dev.converge.node.index.internal.TextQuery;
-import dev.converge.node.index.internal.TextRank;
-import dev.converge.node.index.internal.TextReads;
-import dev.converge.node.index.internal.Words;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,7 +12,16 @@ import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.derived.Renewal;
 import dev.converge.node.index.IndexQuery.Match;
+import dev.converge.node.index.internal.EntityEntries;
+import dev.converge.node.index.internal.IndexDefinition;
+import dev.converge.node.index.internal.IndexFile;
+import dev.converge.node.index.internal.IndexReads;
+import dev.converge.node.index.internal.IndexedType;
 import dev.converge.node.index.internal.KeyRange.Position;
+import dev.converge.node.index.internal.TextQuery;
+import dev.converge.node.index.internal.TextRank;
+import dev.converge.node.index.internal.TextReads;
+import dev.converge.node.index.internal.Words;
 import dev.converge.node.json.Json;
 import dev.converge.replica.entity.StateReader.Reading;
 import dev.converge.replica.journal.JournalGroup;
@@ -136,17 +135,16 @@ class TextIndexTest {
   }
 
   private List<String> values(String sql) throws SQLException {
-    return file.read(
-        connection -> {
-          List<String> values = new ArrayList<>();
-          try (Statement statement = connection.createStatement();
-              ResultSet rows = statement.executeQuery(sql)) {
-            while (rows.next()) {
-              values.add(rows.getString(1));
-            }
-          }
-          return values;
-        });
+    return file.read(connection -> {
+      List<String> values = new ArrayList<>();
+      try (Statement statement = connection.createStatement();
+          ResultSet rows = statement.executeQuery(sql)) {
+        while (rows.next()) {
+          values.add(rows.getString(1));
+        }
+      }
+      return values;
+    });
   }
 
   @ParameterizedTest

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.replica.lifecycle.ReplicaHome;
 import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.journal.JournalGroup;
+import dev.converge.replica.lifecycle.ReplicaHome;
 import dev.converge.replica.partition.PartitionLayout;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,11 +1,10 @@
 package dev.converge.node.types;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.converge.entity.internal.builtin.DocumentPolicy;
 import dev.converge.entity.internal.builtin.DocumentType;
 import dev.converge.entity.internal.builtin.ValueType;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.converge.node.config.EntitiesConfig;
 import java.util.List;
 import org.junit.jupiter.api.Test;

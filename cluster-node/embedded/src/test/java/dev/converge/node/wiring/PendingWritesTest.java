@@ -62,15 +62,14 @@ class PendingWritesTest {
     peer("node-2", true, WRITTEN - 1);
     CountDownLatch isThrough = new CountDownLatch(1);
     Thread waiting =
-        new Thread(
-            () -> {
-              try {
-                rows("node-1", "node-2").await();
-                isThrough.countDown();
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-            });
+        new Thread(() -> {
+          try {
+            rows("node-1", "node-2").await();
+            isThrough.countDown();
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        });
     waiting.start();
     while (waiting.getState() != Thread.State.TIMED_WAITING) {
       Thread.onSpinWait();

@@ -1,11 +1,11 @@
 package dev.converge.node.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.entity.internal.json.Numbers;
 import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
-import dev.converge.entity.internal.json.Numbers;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.StoreLimitException;

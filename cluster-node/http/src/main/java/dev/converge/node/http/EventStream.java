@@ -3,12 +3,12 @@ package dev.converge.node.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.http.message.Body;
 import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.message.MediaTypes;
 import dev.converge.node.json.Json;
-import dev.converge.entity.internal.json.LazyJson;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
@@ -151,11 +151,10 @@ public final class EventStream {
                     .matchAny(error -> Source.single(problem(Problem.of(error))))
                     .build())
             .flatMapConcat(pieces -> pieces)
-            .watchTermination(
-                (none, ended) -> {
-                  StreamEnd.then(ended, unsent::close);
-                  return none;
-                }));
+            .watchTermination((none, ended) -> {
+              StreamEnd.then(ended, unsent::close);
+              return none;
+            }));
   }
 
   private static HttpResponse bytes(Source<ByteString, NotUsed> events) {

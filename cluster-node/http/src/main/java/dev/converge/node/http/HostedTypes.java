@@ -1,11 +1,11 @@
 package dev.converge.node.http;
 
-import dev.converge.node.config.EntitiesConfig.Levels;
+import dev.converge.entity.internal.DefaultLevels;
 import dev.converge.entity.internal.builtin.DocumentType;
-import dev.converge.node.types.GuardedType;
+import dev.converge.node.config.EntitiesConfig.Levels;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.store.StoreType;
-import dev.converge.entity.internal.DefaultLevels;
+import dev.converge.node.types.GuardedType;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;

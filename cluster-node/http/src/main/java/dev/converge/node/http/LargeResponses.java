@@ -1,9 +1,9 @@
 package dev.converge.node.http;
 
+import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.http.message.Body;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.message.MediaTypes;
-import dev.converge.entity.internal.json.LazyJson;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

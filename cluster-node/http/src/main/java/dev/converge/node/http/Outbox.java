@@ -43,13 +43,12 @@ public final class Outbox<K, T> {
 
   /** Replaces the subject's pending message. */
   public void put(K subject, T value) {
-    change(
-        () -> {
-          if (!hasOverflowed) {
-            newest.put(subject, value);
-            account();
-          }
-        });
+    change(() -> {
+      if (!hasOverflowed) {
+        newest.put(subject, value);
+        account();
+      }
+    });
   }
 
   private void account() {
@@ -71,17 +70,16 @@ public final class Outbox<K, T> {
 
   /** Queues a final message after the pending messages of these subjects. O(subjects that wait). */
   public void addLast(Predicate<K> subjects, T value) {
-    change(
-        () -> {
-          for (Iterator<Map.Entry<K, T>> all = newest.entrySet().iterator(); all.hasNext(); ) {
-            Map.Entry<K, T> one = all.next();
-            if (subjects.test(one.getKey())) {
-              each.add(one.getValue());
-              all.remove();
-            }
-          }
-          each.add(value);
-        });
+    change(() -> {
+      for (Iterator<Map.Entry<K, T>> all = newest.entrySet().iterator(); all.hasNext(); ) {
+        Map.Entry<K, T> one = all.next();
+        if (subjects.test(one.getKey())) {
+          each.add(one.getValue());
+          all.remove();
+        }
+      }
+      each.add(value);
+    });
   }
 
   /** Drops the pending messages of these subjects. O(subjects that wait). */
@@ -153,10 +151,9 @@ public final class Outbox<K, T> {
   public Source<T, NotUsed> read() {
     return Source.unfoldAsync(
             this, from -> from.next().thenApply(next -> next.map(one -> Pair.create(from, one))))
-        .watchTermination(
-            (none, ended) -> {
-              StreamEnd.then(ended, this::release);
-              return none;
-            });
+        .watchTermination((none, ended) -> {
+          StreamEnd.then(ended, this::release);
+          return none;
+        });
   }
 }

@@ -45,12 +45,10 @@ public final class Responses {
       Call call, HttpResponse response, SessionToken token, UnaryOperator<SessionToken> shorten) {
     HttpResponse withContext = response.addHeader(context(shorten.apply(token)));
     return ClientContext.of(call)
-        .map(
-            before ->
-                joined(
-                    withContext,
-                    new ClientContext(
-                        shorten.apply(before.entities().merge(token)), before.store())))
+        .map(before ->
+            joined(
+                withContext,
+                new ClientContext(shorten.apply(before.entities().merge(token)), before.store())))
         .orElse(withContext);
   }
 
@@ -58,9 +56,8 @@ public final class Responses {
   public static HttpResponse seen(Call call, HttpResponse response, StoreSession here) {
     HttpResponse withContext = response.addHeader(context(here));
     return ClientContext.of(call)
-        .map(
-            seen ->
-                joined(withContext, new ClientContext(seen.entities(), seen.store().merge(here))))
+        .map(seen ->
+            joined(withContext, new ClientContext(seen.entities(), seen.store().merge(here))))
         .orElse(withContext);
   }
 
@@ -71,10 +68,8 @@ public final class Responses {
   public static HttpResponse caughtUp(Call call, HttpResponse response, StoreSession here) {
     HttpResponse withContext = response.addHeader(context(here));
     return ClientContext.of(call)
-        .map(
-            seen ->
-                joined(
-                    withContext, new ClientContext(seen.entities(), seen.store().replacedBy(here))))
+        .map(seen ->
+            joined(withContext, new ClientContext(seen.entities(), seen.store().replacedBy(here))))
         .orElse(withContext);
   }
 

@@ -1,9 +1,9 @@
 package dev.converge.node.http;
 
+import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.http.message.Body;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.message.WebSocket.Message;
-import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.load.CallerQuota;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -52,12 +52,11 @@ public final class UnsentData {
     if (!holding.hasRoom(heap)) {
       throw noRoom();
     }
-    return pieces.watchTermination(
-        (none, ended) -> {
-          holding.add(heap);
-          StreamEnd.then(ended, () -> holding.add(-heap));
-          return none;
-        });
+    return pieces.watchTermination((none, ended) -> {
+      holding.add(heap);
+      StreamEnd.then(ended, () -> holding.add(-heap));
+      return none;
+    });
   }
 
   /** Returns a part of a stream. */
@@ -109,11 +108,10 @@ public final class UnsentData {
 
   private <T> Source<T, NotUsed> held(long heap, Source<T, NotUsed> pieces) {
     hold(heap);
-    return pieces.watchTermination(
-        (none, ended) -> {
-          StreamEnd.then(ended, () -> holding.add(-heap));
-          return none;
-        });
+    return pieces.watchTermination((none, ended) -> {
+      StreamEnd.then(ended, () -> holding.add(-heap));
+      return none;
+    });
   }
 
   private static Source<ByteString, NotUsed> source(byte[] data) {

@@ -3,12 +3,12 @@ package dev.converge.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.http.message.Body;
 import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.Json;
-import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.load.CallerScheduler;
 import dev.converge.node.security.access.Principal;

@@ -1,8 +1,5 @@
 package dev.converge.node.access;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.sync.Phone;
-
 import static dev.converge.node.testing.Requests.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,11 +10,12 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
-import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.Limits;
 import dev.converge.edge.protocol.internal.WriteItem;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.AccessConfig.WithoutToken;
 import dev.converge.node.config.NodeConfig.Endpoint;
@@ -30,6 +28,7 @@ import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
+import dev.converge.node.sync.Phone;
 import dev.converge.node.testkit.internal.NodeGroup;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -481,13 +480,11 @@ class AccessOverHttpTest {
     Files.writeString(folder.resolve("tokens.conf"), "{ name = broken");
     await()
         .atMost(LIMIT)
-        .until(
-            () -> {
-              assertThat(ask("operator", "GET", "/v1/cluster", "").statusCode()).isEqualTo(200);
-              return List.copyOf(LOG.list).stream()
-                  .anyMatch(
-                      it -> it.getFormattedMessage().startsWith("Cannot reload the tokens file"));
-            });
+        .until(() -> {
+          assertThat(ask("operator", "GET", "/v1/cluster", "").statusCode()).isEqualTo(200);
+          return List.copyOf(LOG.list).stream()
+              .anyMatch(it -> it.getFormattedMessage().startsWith("Cannot reload the tokens file"));
+        });
     assertThat(ask("operator", "GET", "/v1/data/" + MINE, "").statusCode()).isEqualTo(200);
   }
 

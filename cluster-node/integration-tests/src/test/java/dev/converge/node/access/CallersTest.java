@@ -1,8 +1,5 @@
 package dev.converge.node.access;
 
-import dev.converge.node.security.SecuredCluster;
-import dev.converge.node.sync.SyncSocketClient;
-
 import static dev.converge.node.security.SecuredCluster.LIMIT;
 import static dev.converge.node.security.SecuredCluster.OPERATOR;
 import static dev.converge.node.security.SecuredCluster.SECRET;
@@ -17,14 +14,16 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteName;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.Limits;
-import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.WriteItem;
-import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.config.TlsConfig;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.NodeTls;
+import dev.converge.node.security.SecuredCluster;
+import dev.converge.node.sync.SyncSocketClient;
 import dev.converge.node.testing.Requests;
 import java.io.InputStream;
 import java.net.http.HttpClient;
@@ -219,11 +218,9 @@ class CallersTest {
   private static void awaitValue(int node, String counter, int value) {
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        value(cluster.ask(node, OPERATOR, "/v1/entities/counter/" + counter, "")))
-                    .isEqualTo(value));
+        .untilAsserted(() ->
+            assertThat(value(cluster.ask(node, OPERATOR, "/v1/entities/counter/" + counter, "")))
+                .isEqualTo(value));
   }
 
   private static int value(HttpResponse<String> response) {

@@ -1,13 +1,12 @@
 package dev.converge.node.access;
 
-import dev.converge.node.RuledNode;
-
 import static dev.converge.node.RuledNode.LIMIT;
 import static dev.converge.node.RuledNode.OPERATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.converge.edge.protocol.Frame;
+import dev.converge.node.RuledNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -82,16 +81,15 @@ class EditsUnderRulesTest {
       await()
           .atMost(LIMIT)
           .pollInSameThread()
-          .until(
-              () -> {
-                long before = version(file);
-                edits++;
-                for (String entity : EDITED) {
-                  node.put(OPERATOR, entity, "'note':'edit " + edits + "'");
-                }
-                node.get(node.writer("ada"), "/v1/entities/task"); // waits for the index
-                return version(file) == before;
-              });
+          .until(() -> {
+            long before = version(file);
+            edits++;
+            for (String entity : EDITED) {
+              node.put(OPERATOR, entity, "'note':'edit " + edits + "'");
+            }
+            node.get(node.writer("ada"), "/v1/entities/task"); // waits for the index
+            return version(file) == before;
+          });
     }
   }
 

@@ -1,10 +1,9 @@
 package dev.converge.node.access;
 
-import dev.converge.node.RuledNode;
-
 import static dev.converge.node.RuledNode.OPERATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.node.RuledNode;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,19 +1,18 @@
 package dev.converge.node.access;
 
-import dev.converge.node.timer.ReactingShop;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.node.timer.ReactingShop.Confirm;
-import dev.converge.node.timer.ReactingShop.Place;
-import dev.converge.node.timer.ReactingShop.Step;
-import dev.converge.node.types.GuardedType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
+import dev.converge.node.timer.ReactingShop;
+import dev.converge.node.timer.ReactingShop.Confirm;
+import dev.converge.node.timer.ReactingShop.Place;
+import dev.converge.node.timer.ReactingShop.Step;
+import dev.converge.node.types.GuardedType;
 import dev.converge.pekko.EntityType;
 import java.util.List;
 import org.junit.jupiter.api.Test;

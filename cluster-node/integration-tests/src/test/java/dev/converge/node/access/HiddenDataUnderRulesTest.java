@@ -1,8 +1,5 @@
 package dev.converge.node.access;
 
-import dev.converge.node.RuledNode;
-import dev.converge.node.http.StreamMessages;
-
 import static dev.converge.node.RuledNode.OPERATOR;
 import static dev.converge.node.RuledNode.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -16,10 +13,12 @@ import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.EdgeDocument;
 import dev.converge.edge.client.Query;
 import dev.converge.edge.client.RefusedException;
-import dev.converge.edge.protocol.internal.Decision;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.internal.Decision;
 import dev.converge.edge.protocol.internal.WriteItem;
+import dev.converge.node.RuledNode;
+import dev.converge.node.http.StreamMessages;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Token;
 import java.net.http.HttpResponse;

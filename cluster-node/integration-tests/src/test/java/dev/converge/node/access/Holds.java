@@ -1,8 +1,7 @@
 package dev.converge.node.access;
 
-import dev.converge.node.ConvergeNode;
-
 import dev.converge.engine.fold.EventContext;
+import dev.converge.node.ConvergeNode;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;

@@ -1,9 +1,5 @@
 package dev.converge.node.access;
 
-import dev.converge.node.RuledNode;
-import dev.converge.node.http.StreamMessages;
-import dev.converge.node.testing.LockedDatabases;
-
 import static dev.converge.node.RuledNode.LIMIT;
 import static dev.converge.node.RuledNode.OPERATOR;
 import static dev.converge.node.RuledNode.json;
@@ -15,8 +11,11 @@ import dev.converge.client.ConvergeClient;
 import dev.converge.client.EntityClient;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.node.RuledNode;
+import dev.converge.node.http.StreamMessages;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Token;
+import dev.converge.node.testing.LockedDatabases;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -259,10 +258,8 @@ class ParentsOnEveryRouteTest {
   private static boolean isErasingDescendants() {
     return Thread.getAllStackTraces().values().stream()
         .flatMap(Stream::of)
-        .anyMatch(
-            it ->
-                it.getClassName().endsWith("DescendantErasure")
-                    && it.getMethodName().equals("erase"));
+        .anyMatch(it ->
+            it.getClassName().endsWith("DescendantErasure") && it.getMethodName().equals("erase"));
   }
 
   @Test

@@ -5,17 +5,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteName;
 import dev.converge.edge.protocol.internal.BatchPart;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.GroupSums;
 import dev.converge.edge.protocol.internal.Limits;
-import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.WriteItem;
-import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.SessionToken;
 import java.net.http.HttpResponse;
@@ -122,9 +122,8 @@ public final class RuledDevice {
     if (access != null) {
       groups = access.groups();
       token = access.token();
-      held.replaceAll(
-          (key, state) ->
-              state.withGroups(state.groups().stream().filter(groups::contains).toList()));
+      held.replaceAll((key, state) ->
+          state.withGroups(state.groups().stream().filter(groups::contains).toList()));
       held.values().removeIf(state -> state.groups().isEmpty());
     }
     for (EntityState item : changes.items()) {

@@ -1,8 +1,5 @@
 package dev.converge.node.access;
 
-import dev.converge.node.RuledNode;
-import dev.converge.node.http.StreamMessages;
-
 import static dev.converge.node.RuledNode.LIMIT;
 import static dev.converge.node.RuledNode.OPERATOR;
 import static dev.converge.node.testing.Requests.HTTP;
@@ -13,8 +10,10 @@ import com.typesafe.config.ConfigUtil;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.QueueStatistics;
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.node.RuledNode;
+import dev.converge.node.http.StreamMessages;
 import dev.converge.node.region.TestRegion;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
@@ -176,12 +175,11 @@ public final class RuledRegion implements AutoCloseable {
     device.resume();
     await()
         .atMost(LIMIT)
-        .until(
-            () -> {
-              QueueStatistics queue = device.queue().statistics();
-              boolean isSent = queue.pending() + queue.sending() == 0;
-              return device.sync().get().error() == null && isSent;
-            });
+        .until(() -> {
+          QueueStatistics queue = device.queue().statistics();
+          boolean isSent = queue.pending() + queue.sending() == 0;
+          return device.sync().get().error() == null && isSent;
+        });
   }
 
   @Override

@@ -1,7 +1,5 @@
 package dev.converge.node.access;
 
-import dev.converge.node.RuledNode;
-
 import static dev.converge.node.RuledNode.LIMIT;
 import static dev.converge.node.RuledNode.OPERATOR;
 import static dev.converge.node.testing.Requests.HTTP;
@@ -12,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.query.Ranks;
+import dev.converge.node.RuledNode;
 import dev.converge.node.security.access.Token;
 import java.io.IOException;
 import java.net.URI;

@@ -1,15 +1,14 @@
 package dev.converge.node.access;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.console.ConsolePage;
-
 import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.AccessConfig.WithoutToken;
 import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.console.ConsolePage;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;

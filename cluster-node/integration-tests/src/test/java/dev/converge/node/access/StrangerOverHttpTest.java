@@ -1,15 +1,14 @@
 package dev.converge.node.access;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.RuledNode;
-import dev.converge.node.http.StreamMessages;
-
 import static dev.converge.node.RuledNode.OPERATOR;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.protocol.internal.Capabilities;
+import dev.converge.node.ConvergeNode;
+import dev.converge.node.RuledNode;
+import dev.converge.node.http.StreamMessages;
 import dev.converge.node.json.Json;
 import java.io.InputStream;
 import java.net.URLEncoder;
@@ -301,11 +300,10 @@ class StrangerOverHttpTest {
   @Test
   void noResponseChangesWhenForeignEntitiesAppear() {
     assertThat(after).hasSameSizeAs(probes());
-    after.forEach(
-        (probe, response) -> {
-          assertThat(response).as("%s", probe).startsWith(probe.status() + " ");
-          assertThat(response).as("%s", probe).isEqualTo(before.get(probe));
-        });
+    after.forEach((probe, response) -> {
+      assertThat(response).as("%s", probe).startsWith(probe.status() + " ");
+      assertThat(response).as("%s", probe).isEqualTo(before.get(probe));
+    });
     assertThat(String.join("\n", after.values()))
         .contains("my title", "first of mine", "{\"count\":1,")
         .doesNotContain("secret title", "secret text", "secret reason", "first of secret");

@@ -1,9 +1,5 @@
 package dev.converge.node.access;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.testing.FirstStart;
-import dev.converge.node.testing.LogCapture;
-
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.internal.NodeSettings;
@@ -19,6 +16,8 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.security.CaCertificates;
 import dev.converge.node.security.CertificateAuthority;
 import dev.converge.node.security.jwt.Issuer;
+import dev.converge.node.testing.FirstStart;
+import dev.converge.node.testing.LogCapture;
 import dev.converge.node.testing.Loopback;
 import dev.converge.node.testing.Requests;
 import java.io.IOException;
@@ -93,11 +92,10 @@ class StrangersTest {
   void aNodeThatWouldAdmitStrangersDoesNotStart() {
     String peers = "converge.peers = [" + Loopback.entry(Loopback.peer("node-2")) + "]";
     Map.of(peers, "add converge.link.secret", ON_ALL_ADDRESSES, "add converge.security.tls = off")
-        .forEach(
-            (settings, line) ->
-                assertThatThrownBy(() -> start(self, settings))
-                    .isInstanceOf(StartupException.class)
-                    .hasMessageContaining(line));
+        .forEach((settings, line) ->
+            assertThatThrownBy(() -> start(self, settings))
+                .isInstanceOf(StartupException.class)
+                .hasMessageContaining(line));
   }
 
   @Test

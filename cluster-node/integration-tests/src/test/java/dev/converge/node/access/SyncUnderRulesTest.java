@@ -1,8 +1,5 @@
 package dev.converge.node.access;
 
-import dev.converge.node.security.SecuredCluster;
-import dev.converge.node.sync.PagedTransfer;
-
 import static dev.converge.node.security.SecuredCluster.LIMIT;
 import static dev.converge.node.security.SecuredCluster.OPERATOR;
 import static dev.converge.node.security.SecuredCluster.json;
@@ -13,13 +10,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.Query;
 import dev.converge.edge.client.SyncReport;
-import dev.converge.edge.protocol.internal.EntityState;
-import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.Verdict.Is;
+import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.node.json.Json;
+import dev.converge.node.security.SecuredCluster;
+import dev.converge.node.sync.PagedTransfer;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
@@ -580,10 +579,9 @@ class SyncUnderRulesTest {
                 .documents("job")
                 .credential(() -> Objects.requireNonNull(token.get())))) {
       client.document("job", user).patch(Map.of("team", user));
-      client.onReport(
-          report -> {
-            throw new IllegalStateException("a careless listener");
-          });
+      client.onReport(report -> {
+        throw new IllegalStateException("a careless listener");
+      });
       client.onReport(reports::add);
       await().atMost(LIMIT).until(() -> reports.size() >= 2);
       SyncReport failed = reports.get(1);

@@ -43,7 +43,7 @@ class LayeringTest {
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .withImportOption(location -> !location.contains("-tests.jar"))
-.importPackages("dev.converge");
+          .importPackages("dev.converge");
 
   @Test
   void cores_know_nothing_but_the_jdk_and_each_other() {
@@ -100,7 +100,11 @@ class LayeringTest {
     noClasses()
         .that()
         .resideInAnyPackage(
-            "dev.converge.pekko..", "dev.converge.entity..", "dev.converge.replica..", "dev.converge.node..", "dev.converge.sharding..")
+            "dev.converge.pekko..",
+            "dev.converge.entity..",
+            "dev.converge.replica..",
+            "dev.converge.node..",
+            "dev.converge.sharding..")
         .and()
         .resideOutsideOfPackages("dev.converge.replica.logging", "dev.converge.node.cli..")
         .should()
@@ -181,7 +185,9 @@ class LayeringTest {
             "dev.converge.node.access..",
             "dev.converge.node.changes..",
             "dev.converge.node.derived..",
-            "dev.converge.node.entity..", "dev.converge.node.types", "dev.converge.entity..",
+            "dev.converge.node.entity..",
+            "dev.converge.node.types",
+            "dev.converge.entity..",
             "dev.converge.node.sync..")
         .should()
         .dependOnClassesThat()
@@ -194,7 +200,8 @@ class LayeringTest {
   void only_the_wiring_asks_whether_a_node_is_a_worker() {
     noClasses()
         .that()
-        .haveNameNotMatching("dev.converge.(node.(features|wiring).\\w*Wiring|pekko.Entities)(\\$.*)?")
+        .haveNameNotMatching(
+            "dev.converge.(node.(features|wiring).\\w*Wiring|pekko.Entities)(\\$.*)?")
         .should()
         .accessTargetWhere(
             target(owner(assignableTo(Partitions.class))).and(target(name("region"))))
@@ -268,7 +275,12 @@ class LayeringTest {
   void delayed_tasks_run_on_a_scheduler() {
     noClasses()
         .that()
-        .resideInAnyPackage("dev.converge.pekko..", "dev.converge.entity..", "dev.converge.replica..", "dev.converge.node..", "dev.converge.sharding")
+        .resideInAnyPackage(
+            "dev.converge.pekko..",
+            "dev.converge.entity..",
+            "dev.converge.replica..",
+            "dev.converge.node..",
+            "dev.converge.sharding")
         .and()
         .resideOutsideOfPackages("dev.converge.replica.threads", "dev.converge.node.cli..")
         .should()
@@ -300,7 +312,8 @@ class LayeringTest {
             "dev.converge.node.telemetry",
             "dev.converge.node.timer",
             "dev.converge.replica.membership..",
-            "dev.converge.replica.clock", "dev.converge.replica.peer",
+            "dev.converge.replica.clock",
+            "dev.converge.replica.peer",
             "dev.converge.replica.replication")
         .should()
         .accessTargetWhere(target(owner(equivalentTo(System.class))).and(target(name("nanoTime"))))
@@ -348,7 +361,10 @@ class LayeringTest {
         .resideInAnyPackage(
             "dev.converge.crdt..",
             "dev.converge.engine..",
-            "dev.converge.pekko..", "dev.converge.entity..", "dev.converge.replica..", "dev.converge.node.types",
+            "dev.converge.pekko..",
+            "dev.converge.entity..",
+            "dev.converge.replica..",
+            "dev.converge.node.types",
             "dev.converge.node.entity..",
             "dev.converge.node.store..")
         .should()

@@ -81,10 +81,9 @@ class ManualTest {
         HtmlRenderer.builder()
             .extensions(extensions)
             // CommonMark lowers the case of anchors in the default locale, where I may become ı.
-            .attributeProviderFactory(
-                context ->
-                    (node, tag, attributes) ->
-                        attributes.computeIfPresent("id", (name, id) -> id.replace('ı', 'i')))
+            .attributeProviderFactory(context ->
+                (node, tag, attributes) ->
+                    attributes.computeIfPresent("id", (name, id) -> id.replace('ı', 'i')))
             .build();
     for (Path file : FILES) {
       if (file.toString().endsWith(".md")) {
@@ -132,13 +131,12 @@ class ManualTest {
   @Test
   void proseUsesStandardTerms() {
     List<String> phrases = new ArrayList<>();
-    HTML.forEach(
-        (file, html) -> {
-          String prose = WHITESPACE.matcher(CODE.matcher(html).replaceAll("#")).replaceAll(" ");
-          for (String phrase : found(NONSTANDARD_PHRASE, 0, prose)) {
-            phrases.add(ROOT.relativize(file) + ": " + phrase);
-          }
-        });
+    HTML.forEach((file, html) -> {
+      String prose = WHITESPACE.matcher(CODE.matcher(html).replaceAll("#")).replaceAll(" ");
+      for (String phrase : found(NONSTANDARD_PHRASE, 0, prose)) {
+        phrases.add(ROOT.relativize(file) + ": " + phrase);
+      }
+    });
     assertThat(phrases).isEmpty();
   }
 

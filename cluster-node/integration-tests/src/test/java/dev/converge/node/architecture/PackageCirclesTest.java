@@ -1,8 +1,7 @@
 package dev.converge.node.architecture;
 
-import java.io.IOException;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -18,6 +17,7 @@ import dev.converge.node.store.internal.ReplicatedStore;
 import dev.converge.node.sync.mqtt.MqttGatewayProvider;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,7 +37,10 @@ class PackageCirclesTest {
       })
   void packages_of_a_module_form_no_circles(Class<?> ofModule) throws IOException {
     String[] api = PackagesTest.api().toArray(String[]::new);
-    slices().matching("dev.converge.(**)").should().beFreeOfCycles()
+    slices()
+        .matching("dev.converge.(**)")
+        .should()
+        .beFreeOfCycles()
         // The API is the entry to its implementation, and also the vocabulary of that.
         .ignoreDependency(resideInAnyPackage(api), resideOutsideOfPackages(api))
         .check(classes(ofModule));
@@ -56,7 +59,8 @@ class PackageCirclesTest {
                     resideOutsideOfPackages(
                         "..journal.history",
                         "..journal.tables",
-                        "..store.internal.binding", "..store.internal.region")))
+                        "..store.internal.binding",
+                        "..store.internal.region")))
         .check(
             classes(
                 Entities.class,
@@ -68,14 +72,13 @@ class PackageCirclesTest {
   }
 
   private static JavaClasses classes(Class<?>... ofModules) {
-    return ArchConfiguration.withThreadLocalScope(
-        settings -> {
-          settings.setResolveMissingDependenciesFromClassPath(false); // others are other modules'
-          return new ClassFileImporter()
-              .importUrls(
-                  List.of(ofModules).stream()
-                      .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
-                      .toList());
-        });
+    return ArchConfiguration.withThreadLocalScope(settings -> {
+      settings.setResolveMissingDependenciesFromClassPath(false); // others are other modules'
+      return new ClassFileImporter()
+          .importUrls(
+              List.of(ofModules).stream()
+                  .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+                  .toList());
+    });
   }
 }

@@ -1,7 +1,6 @@
 package dev.converge.node.architecture;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
@@ -71,19 +71,26 @@ class PackagesTest {
 
   /** Returns the packages of docs/api.txt. */
   static List<String> api() throws IOException {
-    return Files.readAllLines(ROOT.resolve("docs/api.txt")).stream().filter(line -> line.matches("dev[.a-z]+")).toList();
+    return Files.readAllLines(ROOT.resolve("docs/api.txt")).stream()
+        .filter(line -> line.matches("dev[.a-z]+"))
+        .toList();
   }
 
   @Test
   void each_package_says_whether_it_is_api() throws IOException {
     List<String> api = api();
     for (String directory : DIRECTORIES) {
-      String name = directory.substring(directory.indexOf(SOURCES) + SOURCES.length()).replace('/', '.');
+      String name =
+          directory.substring(directory.indexOf(SOURCES) + SOURCES.length()).replace('/', '.');
       if (name.matches(".*\\.(internal|replica)\\b.*")) {
         assertThat(api).doesNotContain(name);
       } else if (!directory.matches("(examples|benchmarks|language-tests)/.*")) {
-        assertThat(ROOT.resolve(directory).resolve("package-info.java")).content(UTF_8)
-            .contains(api.contains(name) ? "This package is part of the API." : "This package is internal.");
+        assertThat(ROOT.resolve(directory).resolve("package-info.java"))
+            .content(UTF_8)
+            .contains(
+                api.contains(name)
+                    ? "This package is part of the API."
+                    : "This package is internal.");
       }
     }
   }

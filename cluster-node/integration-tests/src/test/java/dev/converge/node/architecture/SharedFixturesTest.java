@@ -1,8 +1,5 @@
 package dev.converge.node.architecture;
 
-import dev.converge.node.testing.NodeFixture;
-import java.io.InputStream;
-import java.net.URL;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,11 +7,12 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.Location;
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.testing.NodeFixture;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URL;
 import java.net.http.HttpClient;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -60,7 +58,8 @@ class SharedFixturesTest {
   private static List<String> callers(Class<?> owner, String... methods) {
     return new ClassFileImporter()
             .withImportOption(file -> mentions(file, owner))
-            .importUrls(List.of(locationOf(SharedFixturesTest.class), locationOf(NodeFixture.class)))
+            .importUrls(
+                List.of(locationOf(SharedFixturesTest.class), locationOf(NodeFixture.class)))
             .stream()
             .flatMap(type -> type.getAccessesFromSelf().stream())
             .filter(access -> access.getTargetOwner().isEquivalentTo(owner))
@@ -75,12 +74,13 @@ class SharedFixturesTest {
   /** Searches a class file for a type's name, which is much faster than importing the file. */
   private static boolean mentions(Location file, Class<?> type) {
     try (InputStream in = file.asURI().toURL().openStream()) {
-      return new String(in.readAllBytes(), ISO_8859_1)
-          .contains(type.getName().replace('.', '/'));
+      return new String(in.readAllBytes(), ISO_8859_1).contains(type.getName().replace('.', '/'));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-private static URL locationOf(Class<?> type) { return type.getProtectionDomain().getCodeSource().getLocation(); }
+  private static URL locationOf(Class<?> type) {
+    return type.getProtectionDomain().getCodeSource().getLocation();
+  }
 }

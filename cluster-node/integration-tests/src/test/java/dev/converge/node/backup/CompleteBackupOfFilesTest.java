@@ -54,20 +54,18 @@ class CompleteBackupOfFilesTest {
 
       await("a backup with the file")
           .ignoreExceptions()
-          .untilAsserted(
-              () -> {
-                try (InputStream restored = restoredFiles(cluster).open(key, 0)) {
-                  assertThat(Sha256.hex(restored.readAllBytes())).isEqualTo(key.hash());
-                }
-              });
+          .untilAsserted(() -> {
+            try (InputStream restored = restoredFiles(cluster).open(key, 0)) {
+              assertThat(Sha256.hex(restored.readAllBytes())).isEqualTo(key.hash());
+            }
+          });
 
       peer.delete(key);
       peer.put(key, Files.write(folder.resolve("damaged"), new byte[1]));
       await("a backup that fails")
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> restoredFiles(cluster))
-                      .hasMessageContaining("its copy is damaged"));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> restoredFiles(cluster))
+                  .hasMessageContaining("its copy is damaged"));
     }
   }
 

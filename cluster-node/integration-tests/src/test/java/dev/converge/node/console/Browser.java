@@ -48,10 +48,9 @@ public final class Browser implements AutoCloseable {
   public static Optional<Path> installed() {
     return Stream.of(
             "chromium-headless-shell", "chromium", "chromium-browser", "google-chrome", "chrome")
-        .flatMap(
-            name ->
-                Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-                    .map(entry -> Path.of(entry, name)))
+        .flatMap(name ->
+            Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+                .map(entry -> Path.of(entry, name)))
         .filter(Files::isExecutable)
         .findFirst();
   }

@@ -1,11 +1,10 @@
 package dev.converge.node.console;
 
-import dev.converge.node.RuledNode;
-import dev.converge.node.access.SharingTest;
-
 import static dev.converge.node.RuledNode.OPERATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.node.RuledNode;
+import dev.converge.node.access.SharingTest;
 import dev.converge.node.security.access.Token;
 import java.net.URI;
 import java.nio.file.Path;

@@ -156,10 +156,9 @@ public final class ConsolePage implements AutoCloseable {
   /** Takes the exceptions, failed requests and messages that the browser's console has shown. */
   public List<String> takeErrors() {
     return browser.takeEvents().stream()
-        .filter(
-            event ->
-                event.path("method").asText().matches("Runtime.(exceptionThrown|consoleAPICalled)")
-                    || event.at("/params/entry/level").asText().equals("error"))
+        .filter(event ->
+            event.path("method").asText().matches("Runtime.(exceptionThrown|consoleAPICalled)")
+                || event.at("/params/entry/level").asText().equals("error"))
         .map(JsonNode::toString)
         .toList();
   }

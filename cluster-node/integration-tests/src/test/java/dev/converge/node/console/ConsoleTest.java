@@ -1,9 +1,5 @@
 package dev.converge.node.console;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.sync.Phone;
-import dev.converge.node.testing.FirstStart;
-
 import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,12 +7,15 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.node.sync.Phone;
+import dev.converge.node.testing.FirstStart;
 import dev.converge.node.testing.Requests;
 import dev.converge.node.testkit.internal.NodeGroup;
 import java.io.ByteArrayOutputStream;
@@ -72,11 +71,10 @@ class ConsoleTest {
     for (Peer peer : PEERS) {
       await()
           .atMost(LIMIT)
-          .untilAsserted(
-              () ->
-                  assertThat(get("http://" + peer.http() + "/v1/status").body())
-                      .contains("\"ready\":true", "\"phase\":\"active\"")
-                      .doesNotContain("\"up\":false"));
+          .untilAsserted(() ->
+              assertThat(get("http://" + peer.http() + "/v1/status").body())
+                  .contains("\"ready\":true", "\"phase\":\"active\"")
+                  .doesNotContain("\"up\":false"));
     }
   }
 

@@ -1,8 +1,7 @@
 package dev.converge.node.console;
 
-import dev.converge.node.ConvergeNode;
-
 import com.typesafe.config.ConfigUtil;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.security.access.Principal;
@@ -31,12 +30,12 @@ class ConsoleWarningsTest {
       String settings =
           Loopback.closed(self, folder.resolve("data"))
               + """
-                converge {
-                  link.previous-secret = none
-                  security.tokens-file = %s
-                  security.jwt { issuer = "%s", audience = converge }
-                }
-                """
+              converge {
+                link.previous-secret = none
+                security.tokens-file = %s
+                security.jwt { issuer = "%s", audience = converge }
+              }
+              """
                   .formatted(
                       ConfigUtil.quoteString(folder.resolve("tokens").toString()), issuer.url());
       Path file = Files.writeString(folder.resolve("node.conf"), settings);

@@ -117,10 +117,8 @@ class DeviceReportsTest {
       List<News> news = new CopyOnWriteArrayList<>();
       phone.listen(news::add);
       phone.networkChanged(true);
-      await(
-          () ->
-              news.stream()
-                  .anyMatch(one -> one instanceof News.Synced sync && sync.error() == null));
+      await(() ->
+          news.stream().anyMatch(one -> one instanceof News.Synced sync && sync.error() == null));
       assertThat(news).contains(new News.Synced(3, 2, 0, 1, null));
       assertThat(phone.queue().statistics())
           .extracting(
@@ -181,9 +179,8 @@ class DeviceReportsTest {
     String sync = "sync=" + atNode.getKeyValuePairs().get(0).value;
     assertThat(log.list)
         .extracting(ILoggingEvent::getFormattedMessage)
-        .anyMatch(
-            line ->
-                line.matches(sync + " device=logged node=node-1 up=1 .* convergence_timestamp=.*"))
+        .anyMatch(line ->
+            line.matches(sync + " device=logged node=node-1 up=1 .* convergence_timestamp=.*"))
         .anyMatch(line -> line.matches(sync + " sent \\d+ bytes as \\d+"))
         .anyMatch(
             line -> line.matches("sync=.* seen=.*node-1.* why=.*the deletion is concurrent.*"));

@@ -73,12 +73,12 @@ class DeviceTokensTest {
     String settings =
         Loopback.closed(SELF, home.resolve("node"))
             + """
-              converge {
-                documents.job.resolver = field-merge
-                security.tokens-file = "%s/tokens"
-                security.jwt { issuer = "%s", audience = converge, roles = realm_access.roles, types = scopes }
-              }
-              """
+            converge {
+              documents.job.resolver = field-merge
+              security.tokens-file = "%s/tokens"
+              security.jwt { issuer = "%s", audience = converge, roles = realm_access.roles, types = scopes }
+            }
+            """
                 .formatted(home.toString().replace('\\', '/'), issuer.url());
     Path file = Files.writeString(home.resolve("node.conf"), settings);
     node = ConvergeNode.builder(ConfigLoader.load(file)).start();
@@ -258,11 +258,10 @@ class DeviceTokensTest {
     EdgeConfig config =
         device()
             .settings(backoff(10))
-            .credential(
-                () -> {
-                  calls.incrementAndGet();
-                  return narrow;
-                });
+            .credential(() -> {
+              calls.incrementAndGet();
+              return narrow;
+            });
     try (EdgeClient device = EdgeClient.open(config)) {
       device.want("job", "c/");
       sync(device);

@@ -44,11 +44,10 @@ final class LoadBalancer implements AutoCloseable {
             .start();
     await()
         .atMost(BrokerCluster.LIMIT)
-        .until(
-            () -> {
-              assertThat(process.isAlive()).as("%s", Files.readString(log)).isTrue();
-              return isListening();
-            });
+        .until(() -> {
+          assertThat(process.isAlive()).as("%s", Files.readString(log)).isTrue();
+          return isListening();
+        });
   }
 
   private boolean isListening() {
@@ -99,11 +98,10 @@ final class LoadBalancer implements AutoCloseable {
             folder, cluster, logging, "" + HAPROXY, "-db", "-n", "200", "-f", "config");
     try {
       Waits.await("the health checks")
-          .untilAsserted(
-              () ->
-                  assertThat(folder.resolve("log"))
-                      .content()
-                      .contains("node-1 succeeded", "node-2 succeeded"));
+          .untilAsserted(() ->
+              assertThat(folder.resolve("log"))
+                  .content()
+                  .contains("node-1 succeeded", "node-2 succeeded"));
     } catch (RuntimeException e) {
       balancer.close();
       throw e;

@@ -83,12 +83,11 @@ final class OneGateway implements AutoCloseable {
   static void settle(EdgeClient device) {
     device.resume();
     device.sync().orTimeout(10, TimeUnit.MINUTES).join();
-    await(
-        () -> {
-          QueueStatistics queue = device.queue().statistics();
-          return queue.pending() + queue.sending() == 0
-              && device.sync().orTimeout(10, TimeUnit.MINUTES).join().error() == null;
-        });
+    await(() -> {
+      QueueStatistics queue = device.queue().statistics();
+      return queue.pending() + queue.sending() == 0
+          && device.sync().orTimeout(10, TimeUnit.MINUTES).join().error() == null;
+    });
   }
 
   static void await(BooleanSupplier condition) {

@@ -60,12 +60,12 @@ class SealedFieldsTest {
         ConfigFactory.parseString(
             Loopback.settings(SELF, folder.resolve("node"))
                 + """
-                  converge {
-                    documents.patient { resolver = field-merge, sealed = [%s] }
-                    documents.will { resolver = manual, sealed = "*" }
-                    documents.legacy { resolver = field-merge }
-                  }
-                  """
+                converge {
+                  documents.patient { resolver = field-merge, sealed = [%s] }
+                  documents.will { resolver = manual, sealed = "*" }
+                  documents.legacy { resolver = field-merge }
+                }
+                """
                     .formatted(sealedFields)));
   }
 

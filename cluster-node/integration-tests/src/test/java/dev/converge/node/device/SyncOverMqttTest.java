@@ -101,10 +101,9 @@ class SyncOverMqttTest {
       // Both devices may be at the other node, which is asked only once the link to it is up.
       await()
           .atMost(LIMIT)
-          .untilAsserted(
-              () ->
-                  assertThat(cluster.ask(0, "GET", "/v1/devices/bob", ""))
-                      .contains("\"transport\":\"mqtt\""));
+          .untilAsserted(() ->
+              assertThat(cluster.ask(0, "GET", "/v1/devices/bob", ""))
+                  .contains("\"transport\":\"mqtt\""));
     }
   }
 
@@ -122,10 +121,9 @@ class SyncOverMqttTest {
     cluster.awaitMetric("links", 0);
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(Thread.getAllStackTraces().keySet())
-                    .noneMatch(thread -> thread.getName().equals("converge-mqtt-" + cluster.port)));
+        .untilAsserted(() ->
+            assertThat(Thread.getAllStackTraces().keySet())
+                .noneMatch(thread -> thread.getName().equals("converge-mqtt-" + cluster.port)));
   }
 
   @Test
@@ -143,10 +141,9 @@ class SyncOverMqttTest {
       assertTaken(offline);
       await()
           .atMost(LIMIT)
-          .untilAsserted(
-              () ->
-                  assertThat(cluster.ask(1, "GET", "/v1/entities/counter/restart", ""))
-                      .contains("\"value\":3"));
+          .untilAsserted(() ->
+              assertThat(cluster.ask(1, "GET", "/v1/entities/counter/restart", ""))
+                  .contains("\"value\":3"));
     }
   }
 

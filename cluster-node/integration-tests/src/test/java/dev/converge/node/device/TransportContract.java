@@ -49,12 +49,11 @@ abstract class TransportContract {
 
   private static void awaitFailure(EdgeClient device, String code, String why) {
     await("a failed sync")
-        .untilAsserted(
-            () -> {
-              News.Synced result = device.sync().get();
-              assertThat(result.error()).contains(why).doesNotContain("secret");
-              assertThat(result.code()).isEqualTo(code);
-            });
+        .untilAsserted(() -> {
+          News.Synced result = device.sync().get();
+          assertThat(result.error()).contains(why).doesNotContain("secret");
+          assertThat(result.code()).isEqualTo(code);
+        });
   }
 
   private static QueuedWrite verdict(Written write) {
@@ -81,11 +80,10 @@ abstract class TransportContract {
           .untilAsserted(() -> assertThat(followed.view().value()).hasToString("{\"value\":5}"));
       assertThat(cluster().ask(1, "GET", "/v1/entities/counter/" + id, "")).contains("\"value\":5");
       Written batch =
-          ann.batch(
-              b -> {
-                note(b, "count").patch(Map.of("title", "tea"));
-                b.entity("counter", id).write(json("{'command':'increment'}"));
-              });
+          ann.batch(b -> {
+            note(b, "count").patch(Map.of("title", "tea"));
+            b.entity("counter", id).write(json("{'command':'increment'}"));
+          });
       assertThat(verdict(batch).rule()).isNull();
       await("the batch")
           .untilAsserted(() -> assertThat(followed.view().value()).hasToString("{\"value\":6}"));
@@ -119,10 +117,9 @@ abstract class TransportContract {
       note(ann, "renewed").patch(Map.of("a", 1));
       awaitFailure(ann, "unauthenticated", "unknown token");
 
-      token.set(
-          () -> {
-            throw new IllegalStateException("the user has signed out");
-          });
+      token.set(() -> {
+        throw new IllegalStateException("the user has signed out");
+      });
       awaitFailure(ann, "unauthenticated", "the user has signed out");
 
       token.set(() -> "secret\nX-Other: header");

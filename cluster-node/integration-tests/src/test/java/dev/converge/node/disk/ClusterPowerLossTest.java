@@ -95,11 +95,9 @@ class ClusterPowerLossTest {
     try {
       for (String path : List.of(ENTITY, KEY)) {
         await(path + " has all writes")
-            .untilAsserted(
-                () ->
-                    assertThat(
-                            Requests.text(group.peers().getFirst().http(), "GET", path, "").body())
-                        .contains("\"value\":" + WRITES));
+            .untilAsserted(() ->
+                assertThat(Requests.text(group.peers().getFirst().http(), "GET", path, "").body())
+                    .contains("\"value\":" + WRITES));
       }
     } finally {
       NodeGroup.inParallel(group.running(), group::stop);

@@ -141,11 +141,10 @@ final class Disk {
 
   void move(String from, String to) {
     File file = file(from);
-    rename(
-        map -> {
-          map.remove(from);
-          map.put(to, file);
-        });
+    rename(map -> {
+      map.remove(from);
+      map.put(to, file);
+    });
   }
 
   void sync(String name) {

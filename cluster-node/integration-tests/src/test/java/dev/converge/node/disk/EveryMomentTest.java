@@ -6,8 +6,8 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.Key;
-import dev.converge.node.store.internal.ReplicatedStore;
 import dev.converge.node.store.StoreType;
+import dev.converge.node.store.internal.ReplicatedStore;
 import dev.converge.replica.journal.JournalDatabase;
 import dev.converge.replica.journal.history.StoredSnapshot;
 import dev.converge.replica.wire.LogRow;
@@ -126,12 +126,11 @@ class EveryMomentTest {
         acknowledged.put(said.name(), said.value());
         if (said.isForced()) {
           String database = said.name().replaceFirst("/.*", "/");
-          acknowledged.forEach(
-              (name, value) -> {
-                if (name.startsWith(database)) {
-                  stored.put(name, value);
-                }
-              });
+          acknowledged.forEach((name, value) -> {
+            if (name.startsWith(database)) {
+              stored.put(name, value);
+            }
+          });
         }
       } else if (random.nextDouble() * calls.size() < moments) {
         String when = " at call " + at + " of " + calls.size() + ", seed " + SEED;

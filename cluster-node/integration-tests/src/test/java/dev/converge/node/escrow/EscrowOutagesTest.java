@@ -55,23 +55,21 @@ class EscrowOutagesTest {
         cluster.partition(isolated);
         trade(gates);
         await("the suspension")
-            .until(
-                () ->
-                    shop.get(other, "/v1/replicas")
-                        .body()
-                        .findValuesAsText("suspended")
-                        .contains("true"));
+            .until(() ->
+                shop.get(other, "/v1/replicas")
+                    .body()
+                    .findValuesAsText("suspended")
+                    .contains("true"));
         trade(gates);
         cluster.heal();
         await("the return")
             .ignoreExceptions()
-            .until(
-                () ->
-                    !shop.get(other, "/v1/replicas")
-                            .body()
-                            .findValuesAsText("suspended")
-                            .contains("true")
-                        && shop.get(isolated, "/health/ready").status() == 200);
+            .until(() ->
+                !shop.get(other, "/v1/replicas")
+                        .body()
+                        .findValuesAsText("suspended")
+                        .contains("true")
+                    && shop.get(isolated, "/health/ready").status() == 200);
         shop.awaitLinks();
         gates.forEach(gate -> releaseAll(gate, other));
         cluster.awaitConverged();
@@ -132,19 +130,17 @@ class EscrowOutagesTest {
     try (EdgeClient gate = shop.open(config, gateway)) {
       await("the device's queue")
           .pollInterval(Duration.ofMillis(200))
-          .until(
-              () -> {
-                boolean isEmpty = done(gate.sync()).error() == null;
-                for (int item = 0; item < ITEMS; item++) {
-                  EdgeEscrow escrow = gate.escrow("item-" + item);
-                  if (escrow.share() > 0) {
-                    escrow.release(escrow.share());
-                  }
-                  isEmpty &=
-                      shop.state(gateway, "item-" + item).share("device:" + gate.device()) == 0;
-                }
-                return isEmpty && gate.queue().unsent().size() == gate.queue().refused().size();
-              });
+          .until(() -> {
+            boolean isEmpty = done(gate.sync()).error() == null;
+            for (int item = 0; item < ITEMS; item++) {
+              EdgeEscrow escrow = gate.escrow("item-" + item);
+              if (escrow.share() > 0) {
+                escrow.release(escrow.share());
+              }
+              isEmpty &= shop.state(gateway, "item-" + item).share("device:" + gate.device()) == 0;
+            }
+            return isEmpty && gate.queue().unsent().size() == gate.queue().refused().size();
+          });
       assertThat(gate.queue().refused())
           .allSatisfy(it -> assertThat(it.command().path("command").asText()).isEqualTo("acquire"));
     }

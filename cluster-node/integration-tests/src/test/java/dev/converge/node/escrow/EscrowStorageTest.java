@@ -41,9 +41,8 @@ class EscrowStorageTest {
       cluster.backUpAndRestore(2, Deployment.BUILT_IN);
       cluster.forgetAcknowledgements();
       await("all stock at one node")
-          .until(
-              () ->
-                  cluster.write(2, TEA, json("{'command':'take','amount':7800}")).status() == 200);
+          .until(() ->
+              cluster.write(2, TEA, json("{'command':'take','amount':7800}")).status() == 200);
       cluster.write(0, TEA, json("{'command':'take','amount':1}")).expect(422);
     }
   }

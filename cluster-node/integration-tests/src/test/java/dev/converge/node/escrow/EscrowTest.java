@@ -117,10 +117,9 @@ class EscrowTest {
       shop.run(1, "reconnecting", "take", 1).expect(200); // its row breaks the connections
       cluster.heal();
       await("the handshakes to begin, or to have ended")
-          .until(
-              () ->
-                  !shop.get(1, "/v1/status").body().findValuesAsText("up").contains("true")
-                      || shop.state(3, "reconnecting").sold() == 1);
+          .until(() ->
+              !shop.get(1, "/v1/status").body().findValuesAsText("up").contains("true")
+                  || shop.state(3, "reconnecting").sold() == 1);
       shop.run(1, "reconnecting", "take", 29).expect(200);
     } finally {
       cluster.delay(Duration.ZERO);
@@ -193,7 +192,8 @@ class EscrowTest {
         {'commands': [
           {'type': 'order', 'id': 'shop/%s', 'body': {'command': 'patch', 'fields': {'item': 'tea'}}},
           {'type': 'escrow', 'id': 'shop/tea', 'body': {'command': 'take', 'amount': 8}},
-          {'type': 'escrow', 'id': 'shop/jam', 'body': {'command': 'take', 'amount': 1}}]}""";
+          {'type': 'escrow', 'id': 'shop/jam', 'body': {'command': 'take', 'amount': 1}}]}\
+        """;
     String path = "/v1/batch?timeout=60s";
     for (int node : List.of(2, 1)) {
       shop.post(node, path, order.replace("%s", "1"), "Idempotency-Key", "order-1").expect(200);
@@ -241,7 +241,8 @@ class EscrowTest {
         {'commands':[{'id':'bulk','body':{'command':'take','amount':5}},
           {'id':'bulk','body':{'command':'return','amount':5}},
           {'id':'bulk','body':{'command':'take','amount':9}},
-          {'id':'bulk','body':{'command':'take','amount':1}}]}""";
+          {'id':'bulk','body':{'command':'take','amount':1}}]}\
+        """;
     JsonNode results = shop.post(2, "/v1/entities/escrow", commands).body().path("results");
     assertThat(results)
         .map(it -> it.has("state") ? it.at("/state/sold").asText() : it.path("code").asText())
@@ -255,7 +256,8 @@ class EscrowTest {
         """
         {'commands':[
           {'id':'retry','key':'carried:node-1:1:0:1:%s.0','body':{'command':'add','item':'tea'}},
-          {'id':'retry','body':{'command':'checkout'}}]}"""
+          {'id':'retry','body':{'command':'checkout'}}]}\
+        """
             .formatted(System.currentTimeMillis());
     JsonNode results = shop.post(2, "/v1/entities/cart", commands).body().path("results");
     assertThat(results.at("/1/state").toString())
@@ -310,11 +312,10 @@ class EscrowTest {
       assertThat(done(till.escrow("coded").acquire(10).verdict()).refusalCode())
           .isEqualTo("sold-out");
       var inBatch =
-          till.batch(
-              batch -> {
-                batch.document("order", "coded").patch(Map.of("item", "tea"));
-                batch.escrow("coded").putBack(1);
-              });
+          till.batch(batch -> {
+            batch.document("order", "coded").patch(Map.of("item", "tea"));
+            batch.escrow("coded").putBack(1);
+          });
       assertThat(done(inBatch.verdict()).refusalCode()).isEqualTo("not-sold");
     }
     try (EdgeClient till = shop.open(config, 1)) {

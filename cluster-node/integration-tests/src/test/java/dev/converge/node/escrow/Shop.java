@@ -45,10 +45,9 @@ record Shop(ClusterTestKit cluster) {
     for (int node = 1; node <= 3; node++) {
       int at = node;
       await("the links")
-          .until(
-              () ->
-                  get(at, "/v1/replicas").body().findValuesAsText("reachable").stream()
-                      .allMatch("true"::equals));
+          .until(() ->
+              get(at, "/v1/replicas").body().findValuesAsText("reachable").stream()
+                  .allMatch("true"::equals));
     }
   }
 

@@ -108,7 +108,8 @@ class UnrecoveredSalesTest {
         {'type':'note','id':'receipt','body':{'command':'patch','fields':{'tea':4}}},
         {'type':'escrow','id':'tea','body':{'command':'take','amount':4}},
         {'type':'counter','id':'sales','body':{'command':'increment','by':4}},
-        {'type':'diary','id':'%s','body':{'command':'line','text':'a'}}"""
+        {'type':'diary','id':'%s','body':{'command':'line','text':'a'}}\
+        """
             .formatted(diaryId);
     cluster.post(2, "/v1/batch", json("{'commands':[" + parts + "]}"), "").expect(200);
     run(2, "escrow/tea", "'take','amount':6").expect(200);

@@ -42,12 +42,12 @@ class ConvergeTest {
     String settings =
         Loopback.settings(peers.get(number - 1), folder.resolve("node-" + number))
             + """
-              pekko { actor.provider = cluster, loglevel = WARNING, coordinated-shutdown.exit-jvm = off
-                remote.artery { transport = tcp, canonical { hostname = "127.0.0.1", port = %s } }
-                cluster { seed-nodes = [ "pekko://app@127.0.0.1:%s" ], jmx.enabled = off
-                  gossip-interval = 200ms, leader-actions-interval = 200ms } }
-              converge.first-nodes = %s
-              """
+            pekko { actor.provider = cluster, loglevel = WARNING, coordinated-shutdown.exit-jvm = off
+              remote.artery { transport = tcp, canonical { hostname = "127.0.0.1", port = %s } }
+              cluster { seed-nodes = [ "pekko://app@127.0.0.1:%s" ], jmx.enabled = off
+                gossip-interval = 200ms, leader-actions-interval = 200ms } }
+            converge.first-nodes = %s
+            """
                 .formatted(pekkoPorts.get(number - 1), pekkoPorts.get(0), firstNodes);
     ActorSystem system =
         ActorSystem.create(

@@ -125,13 +125,12 @@ class AttachmentsOnNodesTest {
   private static void awaitOnAllDisks(Photo photo, boolean isPresent) {
     for (int node : cluster.running()) {
       await(photo + " at node " + node)
-          .until(
-              () -> {
-                if (isPresent && isOnDisk(0, photo)) {
-                  isSafe(0, photo); // as a device does, which repeats an offer that was lost
-                }
-                return isOnDisk(node, photo) == isPresent;
-              });
+          .until(() -> {
+            if (isPresent && isOnDisk(0, photo)) {
+              isSafe(0, photo); // as a device does, which repeats an offer that was lost
+            }
+            return isOnDisk(node, photo) == isPresent;
+          });
     }
   }
 
@@ -226,11 +225,10 @@ class AttachmentsOnNodesTest {
     cluster.pass(Duration.ofDays(31));
     await("collection")
         .pollInterval(Duration.ofMillis(500))
-        .until(
-            () -> {
-              cluster.pass(Duration.ofHours(2)); // starts a sweep
-              return !isOnDisk(0, removed) && !isOnDisk(1, removed) && !isOnDisk(2, removed);
-            });
+        .until(() -> {
+          cluster.pass(Duration.ofHours(2)); // starts a sweep
+          return !isOnDisk(0, removed) && !isOnDisk(1, removed) && !isOnDisk(2, removed);
+        });
     assertThat(isOnDisk(0, deleted)).isTrue();
   }
 

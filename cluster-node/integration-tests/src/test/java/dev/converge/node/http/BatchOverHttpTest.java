@@ -1,7 +1,5 @@
 package dev.converge.node.http;
 
-import dev.converge.node.RuledNode;
-
 import static dev.converge.node.RuledNode.OPERATOR;
 import static dev.converge.node.RuledNode.json;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +13,7 @@ import dev.converge.client.ConvergeClient;
 import dev.converge.client.Entity;
 import dev.converge.client.ProblemException;
 import dev.converge.client.Write;
+import dev.converge.node.RuledNode;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -42,13 +41,13 @@ class BatchOverHttpTest {
         new RuledNode(
             folder,
             """
-        converge.documents.invite { resolver = field-merge, on-create-create = first-wins }
-        converge.access.invite {
-          readers = "['user:' + doc.user]"
-          grants = "has(doc.accepted) ? {doc.user: ['team:' + doc.team]} : {}"
-          update = "changed == ['accepted']"
-        }
-        """);
+            converge.documents.invite { resolver = field-merge, on-create-create = first-wins }
+            converge.access.invite {
+              readers = "['user:' + doc.user]"
+              grants = "has(doc.accepted) ? {doc.user: ['team:' + doc.team]} : {}"
+              update = "changed == ['accepted']"
+            }
+            """);
   }
 
   @AfterAll
@@ -99,11 +98,10 @@ class BatchOverHttpTest {
         node.get(OPERATOR, "/v1/entities/counter/once%2Fc/history").at("/events/0/batch").asText();
     await()
         .atMost(RuledNode.LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(node.get(OPERATOR, "/v1/feed?from=" + from).findValuesAsText("batch"))
-                    .filteredOn(name::equals)
-                    .hasSize(2));
+        .untilAsserted(() ->
+            assertThat(node.get(OPERATOR, "/v1/feed?from=" + from).findValuesAsText("batch"))
+                .filteredOn(name::equals)
+                .hasSize(2));
   }
 
   @Test
@@ -126,10 +124,8 @@ class BatchOverHttpTest {
     assertThat(again.findValuesAsText("outcome")).hasSize(58).containsOnly("duplicate");
     await()
         .atMost(RuledNode.LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(node.get(cleo, "/v1/entities/job?prefix=bulk/").path("ids"))
-                    .hasSize(57));
+        .untilAsserted(() ->
+            assertThat(node.get(cleo, "/v1/entities/job?prefix=bulk/").path("ids")).hasSize(57));
   }
 
   @Test

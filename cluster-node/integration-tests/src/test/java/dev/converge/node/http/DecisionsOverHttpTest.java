@@ -1,13 +1,11 @@
 package dev.converge.node.http;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.testing.FirstStart;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
@@ -15,6 +13,7 @@ import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.json.Json;
+import dev.converge.node.testing.FirstStart;
 import dev.converge.node.testing.Requests;
 import dev.converge.node.testing.Waits;
 import dev.converge.node.testkit.internal.NodeGroup;
@@ -116,10 +115,9 @@ class DecisionsOverHttpTest {
 
   private static void awaitBoth(String entity, String path, String state) throws Exception {
     for (Peer at : List.of(one, two)) {
-      await(
-          () ->
-              conflicts(at, entity).isEmpty()
-                  && get(at, path).get("state").toString().equals(state.replace('\'', '"')));
+      await(() ->
+          conflicts(at, entity).isEmpty()
+              && get(at, path).get("state").toString().equals(state.replace('\'', '"')));
     }
   }
 
@@ -128,11 +126,10 @@ class DecisionsOverHttpTest {
     String path = "/v1/entities/cart/c";
     post(one, path, "{'command':'add','item':'tea'}");
     await(() -> get(two, path).at("/state/items/tea").asInt() == 1);
-    whileApart(
-        () -> {
-          post(one, path, "{'command':'checkout'}");
-          return post(two, path, "{'command':'add','item':'milk','quantity':2}");
-        });
+    whileApart(() -> {
+      post(one, path, "{'command':'checkout'}");
+      return post(two, path, "{'command':'add','item':'milk','quantity':2}");
+    });
     JsonNode conflict = awaitConflict(one, "c");
     assertThat(conflict.get("applied").booleanValue()).isTrue();
     awaitConflict(two, "c");
@@ -156,11 +153,10 @@ class DecisionsOverHttpTest {
     post(one, path, "{'command':'patch','fields':{'title':'old','pages':3}}");
     await(() -> get(two, path).at("/state/fields/pages").asInt() == 3);
     for (String choose : List.of("'THE-HELD'", "{'command':'patch','fields':{'title':'third'}}")) {
-      whileApart(
-          () -> {
-            post(one, path, "{'command':'patch','fields':{'title':'first'}}");
-            return post(two, path, "{'command':'patch','fields':{'title':'second'}}");
-          });
+      whileApart(() -> {
+        post(one, path, "{'command':'patch','fields':{'title':'first'}}");
+        return post(two, path, "{'command':'patch','fields':{'title':'second'}}");
+      });
       JsonNode conflict = awaitConflict(two, "d");
       JsonNode held = conflict.get("sides").get(0);
       if (!held.get("decision").textValue().equals("escalated")) {

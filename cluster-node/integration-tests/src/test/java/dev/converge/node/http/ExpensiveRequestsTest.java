@@ -1,8 +1,5 @@
 package dev.converge.node.http;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.testing.LogCapture;
-
 import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
@@ -17,6 +15,7 @@ import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.json.Json;
+import dev.converge.node.testing.LogCapture;
 import dev.converge.node.testkit.internal.NodeGroup;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -178,11 +177,10 @@ class ExpensiveRequestsTest {
       await()
           .atMost(LIMIT)
           .pollInterval(Duration.ofMillis(1))
-          .until(
-              () -> {
-                stalled.add(send(String.join("", Collections.nCopies(20, request))));
-                return status(request) == 429;
-              });
+          .until(() -> {
+            stalled.add(send(String.join("", Collections.nCopies(20, request))));
+            return status(request) == 429;
+          });
       assertThat(read(NOTE).findValue("text").asText()).hasSize(CHARS);
       assertThat(status(request.replace("large", "small"))).isEqualTo(200);
     } finally {

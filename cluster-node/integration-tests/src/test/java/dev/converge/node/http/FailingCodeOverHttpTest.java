@@ -1,20 +1,19 @@
 package dev.converge.node.http;
 
-import dev.converge.node.sync.Phone;
-
 import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
+import dev.converge.node.sync.Phone;
 import dev.converge.node.testing.NodeFixture;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
@@ -106,10 +105,8 @@ class FailingCodeOverHttpTest {
 
   @BeforeAll
   static void start() throws Exception {
-    NODE.building(
-            node ->
-                node.serve(new Served(EntityType.of("word", LastWord::new)))
-                    .serve(new Served(BROKEN)))
+    NODE.building(node ->
+            node.serve(new Served(EntityType.of("word", LastWord::new))).serve(new Served(BROKEN)))
         .start(folder.resolve("data"));
   }
 
@@ -177,10 +174,9 @@ class FailingCodeOverHttpTest {
     say("fed", "event:linkage");
     say("fed", "the next one");
     await()
-        .untilAsserted(
-            () ->
-                assertThat(send(request("feed?type=word")))
-                    .containsSubsequence("'decision':'unreadable'", "Missing", "the next one"));
+        .untilAsserted(() ->
+            assertThat(send(request("feed?type=word")))
+                .containsSubsequence("'decision':'unreadable'", "Missing", "the next one"));
   }
 
   private static String events(String path) throws IOException, InterruptedException {

@@ -1,9 +1,5 @@
 package dev.converge.node.http;
 
-import dev.converge.node.RuledNode;
-import dev.converge.node.testing.LockedDatabases;
-import dev.converge.node.testing.Manual;
-
 import static dev.converge.node.RuledNode.LIMIT;
 import static dev.converge.node.RuledNode.OPERATOR;
 import static dev.converge.node.RuledNode.json;
@@ -15,6 +11,9 @@ import dev.converge.client.ClaimClient;
 import dev.converge.client.Command;
 import dev.converge.client.ConvergeClient;
 import dev.converge.client.FinalResult;
+import dev.converge.node.RuledNode;
+import dev.converge.node.testing.LockedDatabases;
+import dev.converge.node.testing.Manual;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

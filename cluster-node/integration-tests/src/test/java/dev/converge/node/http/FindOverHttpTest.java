@@ -1,7 +1,5 @@
 package dev.converge.node.http;
 
-import dev.converge.node.ConvergeNode;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -16,6 +14,7 @@ import dev.converge.client.Find;
 import dev.converge.client.GroupPage;
 import dev.converge.client.IndexInfo;
 import dev.converge.client.ProblemException;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -72,18 +71,18 @@ class FindOverHttpTest {
     String settings =
         Loopback.closed(self, folder.resolve("node-1"))
             + """
-              converge {
-                peers = []
-                security.tokens-file = "DIR/tokens"
-                documents { order { resolver = last-writer-wins }, scan { resolver = last-writer-wins } }
-                indexes.order { by-customer = [fields.customer, fields.placedAt], by-zip = [fields.zip] }
-                indexes.scan { by-n = [fields.n] }
-                documents.letter.resolver = last-writer-wins
-                indexes.letter.words = [text(fields.text)]
-                documents.sale.resolver = last-writer-wins
-                indexes.sale { words = [text(fields.item)], by-shop = [lower(fields.shop), fields.price] }
-              }
-              """
+            converge {
+              peers = []
+              security.tokens-file = "DIR/tokens"
+              documents { order { resolver = last-writer-wins }, scan { resolver = last-writer-wins } }
+              indexes.order { by-customer = [fields.customer, fields.placedAt], by-zip = [fields.zip] }
+              indexes.scan { by-n = [fields.n] }
+              documents.letter.resolver = last-writer-wins
+              indexes.letter.words = [text(fields.text)]
+              documents.sale.resolver = last-writer-wins
+              indexes.sale { words = [text(fields.item)], by-shop = [lower(fields.shop), fields.price] }
+            }
+            """
                 .replace("DIR", folder.toString());
     LoadedConfig config = ConfigLoader.load(Files.writeString(folder.resolve("a.conf"), settings));
     node = ConvergeNode.start(config.node(), config.raw());
@@ -285,11 +284,8 @@ class FindOverHttpTest {
                 sales.aggregate(Find.by("words"), 0),
                 sales.aggregate(Find.all(), 0),
                 sales.aggregate(Find.by("by-shop"), 3)))
-        .map(
-            stage ->
-                ((ProblemException) catchThrowable(() -> join(stage)).getCause())
-                    .field()
-                    .orElse(""))
+        .map(stage ->
+            ((ProblemException) catchThrowable(() -> join(stage)).getCause()).field().orElse(""))
         .containsExactly(
             "search", "search", "search", "search", "equal", "order", "after", "index", "index",
             "group");
@@ -310,10 +306,8 @@ class FindOverHttpTest {
     assertThat(indexes.stream().map(IndexInfo::name).toList())
         .containsExactlyInAnyOrder("by-customer", "by-zip");
     assertThat(indexes)
-        .anyMatch(
-            index ->
-                index.isReady()
-                    && index.paths().equals(List.of("fields.customer", "fields.placedAt")));
+        .anyMatch(index ->
+            index.isReady() && index.paths().equals(List.of("fields.customer", "fields.placedAt")));
     assertThat(join(operator.entities("cart").indexes())).isEmpty();
   }
 }

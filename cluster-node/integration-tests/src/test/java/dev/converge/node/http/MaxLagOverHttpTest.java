@@ -1,13 +1,12 @@
 package dev.converge.node.http;
 
-import dev.converge.node.RuledNode;
-import dev.converge.node.security.SecuredCluster;
-
 import static dev.converge.node.security.SecuredCluster.LIMIT;
 import static dev.converge.node.security.SecuredCluster.OPERATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.converge.node.RuledNode;
+import dev.converge.node.security.SecuredCluster;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,13 +1,12 @@
 package dev.converge.node.http;
 
-import dev.converge.node.RuledNode;
-
 import static dev.converge.node.RuledNode.OPERATOR;
 import static dev.converge.node.RuledNode.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.RuledNode;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -290,10 +289,9 @@ class MemberOverHttpTest {
         .isEqualTo(204);
     await()
         .atMost(RuledNode.LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(node.send(kim, "POST", "/v1/sync", hello.formatted("lost-phone")).body())
-                    .contains("revoked")
-                    .doesNotContain("welcome"));
+        .untilAsserted(() ->
+            assertThat(node.send(kim, "POST", "/v1/sync", hello.formatted("lost-phone")).body())
+                .contains("revoked")
+                .doesNotContain("welcome"));
   }
 }

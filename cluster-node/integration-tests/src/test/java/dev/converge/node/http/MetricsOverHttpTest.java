@@ -1,9 +1,8 @@
 package dev.converge.node.http;
 
-import dev.converge.node.ConvergeNode;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.metrics.PrometheusText;
 import dev.converge.node.testing.Requests;
 import dev.converge.node.testkit.internal.NodeGroup;

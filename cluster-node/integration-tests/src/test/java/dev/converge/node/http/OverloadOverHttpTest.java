@@ -1,13 +1,12 @@
 package dev.converge.node.http;
 
-import dev.converge.node.ConvergeNode;
-
 import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
@@ -143,11 +142,10 @@ class OverloadOverHttpTest {
     List<CompletableFuture<HttpResponse<String>>> singles = new ArrayList<>();
     await()
         .atMost(LIMIT)
-        .until(
-            () -> {
-              singles.add(post("/single?timeout=60s", "{'command':'add'}"));
-              return singles.stream().anyMatch(one -> one.isDone() && isRefusal(one.join()));
-            });
+        .until(() -> {
+          singles.add(post("/single?timeout=60s", "{'command':'add'}"));
+          return singles.stream().anyMatch(one -> one.isDone() && isRefusal(one.join()));
+        });
     assertThat(firstMessageToADevice(0)).as("needs no thread of entities").contains("hello-first");
     assertThat(firstMessageToADevice(8_000)).as("a sign of progress").isEqualTo("[]");
     assertThat(get("/health/ready").statusCode()).isEqualTo(200);

@@ -1,7 +1,5 @@
 package dev.converge.node.http;
 
-import dev.converge.node.timer.ReactingShop;
-
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +12,7 @@ import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.TestClock;
+import dev.converge.node.timer.ReactingShop;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -84,13 +83,12 @@ class ReactionsOverHttpTest {
     try (EdgeClient phone = EdgeClient.open(config)) {
       var verdict = phone.entity("order", "total").write(confirm).verdict();
       await("the verdict")
-          .until(
-              () -> {
-                if (phone.queue().all().stream().anyMatch(it -> it.status() == Status.SENDING)) {
-                  cluster.passBatchDeadline();
-                }
-                return verdict.isDone();
-              });
+          .until(() -> {
+            if (phone.queue().all().stream().anyMatch(it -> it.status() == Status.SENDING)) {
+              cluster.passBatchDeadline();
+            }
+            return verdict.isDone();
+          });
       assertThat(verdict.get(1, TimeUnit.SECONDS).why()).contains("no command 'confirm'");
     }
     assertThat(total(cluster)).isZero();

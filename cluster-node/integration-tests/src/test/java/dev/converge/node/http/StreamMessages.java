@@ -1,9 +1,8 @@
 package dev.converge.node.http;
 
-import dev.converge.node.RuledNode;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.node.RuledNode;
 import java.net.http.WebSocket;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +12,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** The lines of an event stream, or the text messages of a WebSocket. */
-public final class StreamMessages implements Flow.Subscriber<String>, WebSocket.Listener, AutoCloseable {
+public final class StreamMessages
+    implements Flow.Subscriber<String>, WebSocket.Listener, AutoCloseable {
   /** Follows the last line of an event stream. */
   public static final String END = "<end>";
 

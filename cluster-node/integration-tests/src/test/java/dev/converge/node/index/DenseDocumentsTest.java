@@ -77,22 +77,21 @@ class DenseDocumentsTest {
     List<String> ids = new ArrayList<>();
     String[] cursor = {first};
     await("all pages of " + query)
-        .until(
-            () -> {
-              JsonNode page = get(cursor[0].isEmpty() ? query : query + parameter + cursor[0]);
-              assertThat(page.findValues("numbers").size())
-                  .as("the states of %s", page.findValuesAsText("id"))
-                  .isLessThanOrEqualTo(mostPerPage);
-              for (JsonNode item : page.path(field)) {
-                assertThat(item.findValue("numbers").size()).isEqualTo(NUMBERS);
-                ids.add(item.path("id").asText());
-                if (ids.size() == DOCUMENTS) {
-                  return true;
-                }
-              }
-              cursor[0] = page.path("next").asText();
-              return false;
-            });
+        .until(() -> {
+          JsonNode page = get(cursor[0].isEmpty() ? query : query + parameter + cursor[0]);
+          assertThat(page.findValues("numbers").size())
+              .as("the states of %s", page.findValuesAsText("id"))
+              .isLessThanOrEqualTo(mostPerPage);
+          for (JsonNode item : page.path(field)) {
+            assertThat(item.findValue("numbers").size()).isEqualTo(NUMBERS);
+            ids.add(item.path("id").asText());
+            if (ids.size() == DOCUMENTS) {
+              return true;
+            }
+          }
+          cursor[0] = page.path("next").asText();
+          return false;
+        });
     return ids;
   }
 

@@ -1,12 +1,11 @@
 package dev.converge.node.index;
 
-import dev.converge.node.ConvergeNode;
-
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;

@@ -152,11 +152,10 @@ class SearchHistoriesTest {
       return columns.stream().anyMatch(words -> Collections.indexOfSubList(words, wanted) >= 0);
     }
     return wanted.stream()
-        .allMatch(
-            word ->
-                columns.stream()
-                    .flatMap(List::stream)
-                    .anyMatch(match.equals("prefix") ? it -> it.startsWith(word) : word::equals));
+        .allMatch(word ->
+            columns.stream()
+                .flatMap(List::stream)
+                .anyMatch(match.equals("prefix") ? it -> it.startsWith(word) : word::equals));
   }
 
   private void checkSearch(
@@ -166,24 +165,22 @@ class SearchHistoriesTest {
       String match,
       String search) {
     Map<String, Integer> ranks = new TreeMap<>();
-    documents.forEach(
-        (id, fields) -> {
-          List<String> title = words(fields.path("title"));
-          List<String> body = words(fields.path("body"));
-          if (matches(match, search, List.of(title, body))) {
-            int tier = matches(match, search, List.of(title)) ? 0 : 1;
-            ranks.put(id, 100 * tier + 10 * title.size() + body.size());
-          }
-        });
+    documents.forEach((id, fields) -> {
+      List<String> title = words(fields.path("title"));
+      List<String> body = words(fields.path("body"));
+      if (matches(match, search, List.of(title, body))) {
+        int tier = matches(match, search, List.of(title)) ? 0 : 1;
+        ranks.put(id, 100 * tier + 10 * title.size() + body.size());
+      }
+    });
     String query =
         "/v1/entities/note?index=words&match=%s&search=%s"
             .formatted(match, search.replace(' ', '+'));
     // A count waits until the index is current, which a page need not do.
-    nodes.forEach(
-        node ->
-            assertThat(count(cluster, node, query))
-                .as("seed %d: %s", seed, query)
-                .isEqualTo(ranks.size()));
+    nodes.forEach(node ->
+        assertThat(count(cluster, node, query))
+            .as("seed %d: %s", seed, query)
+            .isEqualTo(ranks.size()));
     List<JsonNode> found = pages(cluster, nodes, query + "&states=true&limit=4", "entities");
 
     assertThat(found.stream().map(it -> it.path("id").asText()).toList())
@@ -198,44 +195,41 @@ class SearchHistoriesTest {
       ClockedCluster cluster, List<Integer> nodes, Map<String, JsonNode> documents, String prefix) {
     // A missing shop is null, which sorts first, like the empty string here.
     Map<String, List<JsonNode>> byShop = new TreeMap<>();
-    documents.forEach(
-        (id, fields) -> {
-          if (id.startsWith(prefix)) {
-            JsonNode amounts = fields.path("amounts");
-            byShop
-                .computeIfAbsent(
-                    fields.path("shop").asText().toLowerCase(Locale.ROOT), it -> new ArrayList<>())
-                .addAll(amounts.isEmpty() ? List.of(amounts) : amounts.valueStream().toList());
-          }
-        });
+    documents.forEach((id, fields) -> {
+      if (id.startsWith(prefix)) {
+        JsonNode amounts = fields.path("amounts");
+        byShop
+            .computeIfAbsent(
+                fields.path("shop").asText().toLowerCase(Locale.ROOT), it -> new ArrayList<>())
+            .addAll(amounts.isEmpty() ? List.of(amounts) : amounts.valueStream().toList());
+      }
+    });
     List<String> expected = new ArrayList<>();
-    byShop.forEach(
-        (shop, values) -> {
-          List<BigDecimal> numbers =
-              values.stream().filter(JsonNode::isNumber).map(JsonNode::decimalValue).toList();
-          BigDecimal sum = numbers.stream().reduce(BigDecimal.ZERO, BigDecimal::add);
-          expected.add(
-              row(
-                  shop,
-                  values.size(),
-                  numbers.isEmpty()
-                      ? List.of(sum)
-                      : List.of(sum, Collections.min(numbers), Collections.max(numbers))));
-        });
+    byShop.forEach((shop, values) -> {
+      List<BigDecimal> numbers =
+          values.stream().filter(JsonNode::isNumber).map(JsonNode::decimalValue).toList();
+      BigDecimal sum = numbers.stream().reduce(BigDecimal.ZERO, BigDecimal::add);
+      expected.add(
+          row(
+              shop,
+              values.size(),
+              numbers.isEmpty()
+                  ? List.of(sum)
+                  : List.of(sum, Collections.min(numbers), Collections.max(numbers))));
+    });
 
     String query = "/v1/aggregates/note?index=amounts&group=1&limit=2&prefix=" + prefix;
     assertThat(pages(cluster, nodes, query, "groups"))
         .as("seed %d: %s", seed, query)
-        .map(
-            group ->
-                row(
-                    group.at("/key/0").asText(""),
-                    group.path("count").asInt(),
-                    Stream.of("sum", "min", "max")
-                        .map(group::path)
-                        .filter(JsonNode::isNumber)
-                        .map(JsonNode::decimalValue)
-                        .toList()))
+        .map(group ->
+            row(
+                group.at("/key/0").asText(""),
+                group.path("count").asInt(),
+                Stream.of("sum", "min", "max")
+                    .map(group::path)
+                    .filter(JsonNode::isNumber)
+                    .map(JsonNode::decimalValue)
+                    .toList()))
         .isEqualTo(expected);
   }
 

@@ -19,9 +19,9 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.Upcaster;
-import dev.converge.replica.clock.MachineClock;
 import dev.converge.projection.ConvergeSource;
 import dev.converge.projection.JdbcProjections;
+import dev.converge.replica.clock.MachineClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -157,9 +157,8 @@ class AlarmCausesTest {
     var random = sum("random", (sum, by) -> calls.incrementAndGet()).withStates();
     create(1);
     cluster.start(
-        with(
-            node ->
-                node.serve(failing).serve(random).settings(JdbcProjections.settings("h2-dialect"))),
+        with(node ->
+            node.serve(failing).serve(random).settings(JdbcProjections.settings("h2-dialect"))),
         0);
     cluster.run(0, "failing", "a", new Add(1));
     cluster.run(0, "random", "a", new Add(1));
@@ -210,10 +209,9 @@ class AlarmCausesTest {
             .withStates()
             .withUpcaster(
                 1,
-                Upcaster.json(
-                    event -> {
-                      throw new IllegalArgumentException("a bug");
-                    }));
+                Upcaster.json(event -> {
+                  throw new IllegalArgumentException("a bug");
+                }));
     create(2);
     cluster.launch(1, with(node -> node.serve(plain)));
     cluster.start(with(node -> node.serve(newer)), 0);
@@ -328,11 +326,8 @@ class AlarmCausesTest {
     cluster.run(2, "sum", "a", new Add(1));
     cluster.stop(2);
     cluster.forgetAcknowledgements();
-    operator.eventually(
-        () ->
-            cluster
-                .post(0, "/v1/replicas/retire", json("{'replicas':['node-3']}"), "")
-                .expect(200));
+    operator.eventually(() ->
+        cluster.post(0, "/v1/replicas/retire", json("{'replicas':['node-3']}"), "").expect(200));
     cluster.launch(2, working);
     assertAlerts(2, "fenced");
 
@@ -412,15 +407,10 @@ class AlarmCausesTest {
     cluster.wipe(peer);
     cluster.launch(peer);
     Waits.await("the end of the alarm " + kind)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        cluster
-                            .get(node, "/v1/status")
-                            .body()
-                            .path("alarms")
-                            .findValuesAsText("kind"))
-                    .doesNotContain(kind));
+        .untilAsserted(() ->
+            assertThat(
+                    cluster.get(node, "/v1/status").body().path("alarms").findValuesAsText("kind"))
+                .doesNotContain(kind));
   }
 
   @Test

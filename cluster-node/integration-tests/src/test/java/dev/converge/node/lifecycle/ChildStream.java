@@ -41,15 +41,14 @@ final class ChildStream implements WebSocket.Listener, AutoCloseable {
   /** Returns the keys whose subscriptions have begun with a state. */
   Set<String> shown() {
     Set<String> shown = new TreeSet<>();
-    firstMessages.forEach(
-        (key, first) -> {
-          JsonNode message = first.orTimeout(90, TimeUnit.SECONDS).join();
-          if (message.has("data")) {
-            shown.add(key);
-          } else {
-            assertThat(message.at("/problem/status").asInt()).as("%s", message).isEqualTo(404);
-          }
-        });
+    firstMessages.forEach((key, first) -> {
+      JsonNode message = first.orTimeout(90, TimeUnit.SECONDS).join();
+      if (message.has("data")) {
+        shown.add(key);
+      } else {
+        assertThat(message.at("/problem/status").asInt()).as("%s", message).isEqualTo(404);
+      }
+    });
     return shown;
   }
 

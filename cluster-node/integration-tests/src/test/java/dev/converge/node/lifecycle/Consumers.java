@@ -98,11 +98,10 @@ final class Consumers implements AutoCloseable {
   /** Waits until the hook and the reader have had each of these events exactly once. */
   void verify(int node, Set<Integer> references) {
     await("the feed has every event")
-        .untilAsserted(
-            () -> {
-              follow(node);
-              assertThat(missing(references, read)).as("missing from the feed").isEmpty();
-            });
+        .untilAsserted(() -> {
+          follow(node);
+          assertThat(missing(references, read)).as("missing from the feed").isEmpty();
+        });
     await("the hook has had every event")
         .untilAsserted(() -> assertThat(missing(references, mails)).as("missing mails").isEmpty());
     if (hasWebhook) {

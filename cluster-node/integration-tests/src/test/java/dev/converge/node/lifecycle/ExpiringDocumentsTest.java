@@ -121,14 +121,13 @@ class ExpiringDocumentsTest {
     try (EdgeClient device = cluster.device("phone", 0)) {
       device.entity("note", "device").write(json("{'command':'patch','fields':{'until':'soon'}}"));
       await("the refusal")
-          .untilAsserted(
-              () -> {
-                device.sync().join();
-                cluster.passBatchDeadline();
-                assertThat(device.queue().all())
-                    .singleElement()
-                    .satisfies(write -> assertThat(write.refusalCode()).isEqualTo("invalid-time"));
-              });
+          .untilAsserted(() -> {
+            device.sync().join();
+            cluster.passBatchDeadline();
+            assertThat(device.queue().all())
+                .singleElement()
+                .satisfies(write -> assertThat(write.refusalCode()).isEqualTo("invalid-time"));
+          });
     }
     assertThat(state("device").path("fields")).isEmpty();
   }

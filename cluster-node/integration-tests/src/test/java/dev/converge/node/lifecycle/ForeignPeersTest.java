@@ -215,10 +215,9 @@ class ForeignPeersTest {
     assertThat(operator.awaitAlarm(0, ALARM)).contains("'converge rejoin' on node-3");
     assertThat(operator.awaitAlarm(2, ALARM)).contains("'converge rejoin' on this node");
     // It is also not ready while it starts, and accepts writes until it has met both peers.
-    operator.eventually(
-        () ->
-            assertThat(cluster.get(2, "/v1/replicas").body().path("refusesWrites").asText())
-                .contains("restored"));
+    operator.eventually(() ->
+        assertThat(cluster.get(2, "/v1/replicas").body().path("refusesWrites").asText())
+            .contains("restored"));
     await("node-3 is not ready").untilAsserted(() -> cluster.get(2, "/health/ready").expect(503));
     operator.increment(2, "c", "").expect(503);
     await("node-1 is ready").untilAsserted(() -> cluster.get(0, "/health/ready").expect(200));

@@ -27,11 +27,10 @@ final class IndexQueries {
   private record Hit(String id, JsonNode state) {}
 
   static NodeBuilder addTo(NodeBuilder node) {
-    PATHS.forEach(
-        (type, path) ->
-            node.settings(
-                ConfigFactory.parseString(
-                    "converge.indexes.%s.by-value = [\"%s\"]".formatted(type, path))));
+    PATHS.forEach((type, path) ->
+        node.settings(
+            ConfigFactory.parseString(
+                "converge.indexes.%s.by-value = [\"%s\"]".formatted(type, path))));
     return node.settings(
         ConfigFactory.parseString("converge.indexes.note.words = [text(fields.title)]"));
   }
@@ -76,20 +75,16 @@ final class IndexQueries {
   /** Searches for each note's title, which is a number and so one word. */
   private static void verifySearch(ClockedCluster cluster, int node, Map<String, JsonNode> notes) {
     Map<String, List<Hit>> byTitle = new TreeMap<>();
-    notes.forEach(
-        (id, state) -> {
-          JsonNode title = state.at("/fields/title");
-          if (title.isIntegralNumber()) {
-            byTitle
-                .computeIfAbsent(title.asText(), it -> new ArrayList<>())
-                .add(new Hit(id, state));
-          }
-        });
-    byTitle.forEach(
-        (title, expected) ->
-            assertThat(hits(cluster, node, "note?index=words&read=session&search=" + title))
-                .as("the search for %s at %s", title, cluster.name(node))
-                .containsExactlyInAnyOrderElementsOf(expected));
+    notes.forEach((id, state) -> {
+      JsonNode title = state.at("/fields/title");
+      if (title.isIntegralNumber()) {
+        byTitle.computeIfAbsent(title.asText(), it -> new ArrayList<>()).add(new Hit(id, state));
+      }
+    });
+    byTitle.forEach((title, expected) ->
+        assertThat(hits(cluster, node, "note?index=words&read=session&search=" + title))
+            .as("the search for %s at %s", title, cluster.name(node))
+            .containsExactlyInAnyOrderElementsOf(expected));
   }
 
   private static List<Hit> hits(ClockedCluster cluster, int node, String query) {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.node.testing.Desk;
 import dev.converge.node.testing.Waits;
 import dev.converge.pekko.Entities;
-import dev.converge.pekko.javadsl.internal.EntitiesExtension;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
+import dev.converge.pekko.javadsl.internal.EntitiesExtension;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,35 +59,33 @@ final class LastingActors implements AutoCloseable {
     List<Long> later = added.subList(actors.size(), added.size());
     for (int node : actors.keySet()) {
       Waits.await("the actor of " + cluster.name(node))
-          .untilAsserted(
-              () -> {
-                var read =
-                    cluster
-                        .node(node)
-                        .entities()
-                        .get(Desk.TYPE, "a")
-                        .get()
-                        .toCompletableFuture()
-                        .join();
-                assertThat(read.state()).contains(added.stream().mapToLong(it -> it).sum());
-                assertThat(actors.get(node).signalled())
-                    .filteredOn(it -> it > actors.size())
-                    .containsExactlyInAnyOrderElementsOf(later);
-              });
+          .untilAsserted(() -> {
+            var read =
+                cluster
+                    .node(node)
+                    .entities()
+                    .get(Desk.TYPE, "a")
+                    .get()
+                    .toCompletableFuture()
+                    .join();
+            assertThat(read.state()).contains(added.stream().mapToLong(it -> it).sum());
+            assertThat(actors.get(node).signalled())
+                .filteredOn(it -> it > actors.size())
+                .containsExactlyInAnyOrderElementsOf(later);
+          });
     }
   }
 
   private static Actor start(CompletionStage<Run> run) {
     List<Long> signalled = new CopyOnWriteArrayList<>();
     Behavior<Desk.Command> desk =
-        Behaviors.setup(
-            context -> {
-              EntitiesExtension.get(context.getSystem()).attach(run);
-              return ReplicatedEventSourcing.behavior(
-                  Desk.TYPE,
-                  "a",
-                  replication -> new Desk(null, replication, event -> signalled.add(event.by())));
-            });
+        Behaviors.setup(context -> {
+          EntitiesExtension.get(context.getSystem()).attach(run);
+          return ReplicatedEventSourcing.behavior(
+              Desk.TYPE,
+              "a",
+              replication -> new Desk(null, replication, event -> signalled.add(event.by())));
+        });
     return new Actor(ActorSystem.create(desk, "application"), signalled);
   }
 

@@ -48,9 +48,8 @@ final class Ledgers {
         version >= WITH_REVIEWED_OFFERS ? Resolver.MANUAL : Resolver.FIELD_MERGE,
         node ->
             node.serve(
-                type.withFinalHook(
-                    event ->
-                        hook.apply(event.id(), event.outcome().event().payload().reference()))));
+                type.withFinalHook(event ->
+                    hook.apply(event.id(), event.outcome().event().payload().reference()))));
   }
 
   private static <C, E, S> EntityType<C, E, S> withFixedPoints(EntityType<C, E, S> type) {

@@ -399,20 +399,18 @@ final class Lifecycle implements AutoCloseable {
     batch(2, oracle.everything());
     cluster.write(2, "counter/unrelated", json("{'command':'increment'}")).expect(200);
     Waits.await("the suspension")
-        .until(
-            () ->
-                NodeInternals.partitions(cluster.node(0)).open().stream()
-                    .noneMatch(it -> it.replicas().suspended().isEmpty()));
+        .until(() ->
+            NodeInternals.partitions(cluster.node(0)).open().stream()
+                .noneMatch(it -> it.replicas().suspended().isEmpty()));
     cluster.node(2).faults().heal();
     Waits.await("a return with the same journal")
         .ignoreExceptions()
-        .until(
-            () ->
-                cluster.node(2).isReady()
-                    && NodeInternals.partitions(cluster.node(2)).open().stream()
-                        .anyMatch(it -> !Handover.removedTailsOf(it.database()).isEmpty())
-                    && NodeInternals.partitions(cluster.node(0)).open().stream()
-                        .noneMatch(it -> it.replicas().hasPendingTail()));
+        .until(() ->
+            cluster.node(2).isReady()
+                && NodeInternals.partitions(cluster.node(2)).open().stream()
+                    .anyMatch(it -> !Handover.removedTailsOf(it.database()).isEmpty())
+                && NodeInternals.partitions(cluster.node(0)).open().stream()
+                    .noneMatch(it -> it.replicas().hasPendingTail()));
   }
 
   /** The others compact what the absent node lacks, so it returns on a copy. */

@@ -7,19 +7,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.entity.internal.builtin.Document;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.NodeInternals;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.entity.Cart;
-import dev.converge.entity.internal.builtin.Document;
 import dev.converge.node.json.Json;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.testing.Desk;
 import dev.converge.node.testing.Requests.Response;
 import dev.converge.node.testing.SoundFastPaths;
 import dev.converge.replica.journal.JournalDatabase;
-import dev.converge.entity.internal.types.Keys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -285,12 +285,11 @@ class LifetimesTest {
     start(1, deployment("counter {}"));
     List<String> ids = IntStream.range(0, 500).mapToObj(id -> "c" + id).toList();
     ObjectNode bulk = Json.object();
-    ids.forEach(
-        id ->
-            bulk.withArray("commands")
-                .addObject()
-                .put("id", id)
-                .set("body", json("{'command':'increment'}")));
+    ids.forEach(id ->
+        bulk.withArray("commands")
+            .addObject()
+            .put("id", id)
+            .set("body", json("{'command':'increment'}")));
     for (int round = 0; round < 4; round++) {
       cluster.post(0, "/v1/entities/counter", bulk, "").expect(200);
     }
@@ -300,12 +299,11 @@ class LifetimesTest {
     Object four = peek(cluster.node(0), "counter", "c0");
     await("compaction")
         .pollInterval(Duration.ofMillis(1))
-        .until(
-            () -> {
-              cluster.pass(Duration.ofDays(2));
-              assertThat(ids).allMatch(id -> peek(cluster.node(0), "counter", id).equals(four));
-              return ids.stream().allMatch(id -> rows(0, "counter/" + id) == 0);
-            });
+        .until(() -> {
+          cluster.pass(Duration.ofDays(2));
+          assertThat(ids).allMatch(id -> peek(cluster.node(0), "counter", id).equals(four));
+          return ids.stream().allMatch(id -> rows(0, "counter/" + id) == 0);
+        });
   }
 
   @Test
@@ -383,14 +381,13 @@ class LifetimesTest {
     for (int node : cluster.running()) {
       await(what + " at " + cluster.name(node))
           .pollInterval(Duration.ofMillis(200))
-          .until(
-              () -> {
-                boolean isMet = holds.test(node);
-                if (!isMet) {
-                  cluster.pass(step);
-                }
-                return isMet;
-              });
+          .until(() -> {
+            boolean isMet = holds.test(node);
+            if (!isMet) {
+              cluster.pass(step);
+            }
+            return isMet;
+          });
     }
   }
 

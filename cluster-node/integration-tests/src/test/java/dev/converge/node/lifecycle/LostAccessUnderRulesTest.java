@@ -8,14 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteName;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.Limits;
-import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.WriteItem;
-import dev.converge.edge.protocol.WriteName;
 import dev.converge.entity.internal.builtin.Document;
 import dev.converge.node.json.Json;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
@@ -244,11 +244,10 @@ class LostAccessUnderRulesTest {
     put("folder", me, "", "folder");
     put("early", "", "folder", "plain");
     fill("", "folder");
-    interruptWith(
-        () -> {
-          put("folder", "strangers", "", "folder");
-          put(LAST, "", "folder", SECRET);
-        });
+    interruptWith(() -> {
+      put("folder", "strangers", "", "folder");
+      put(LAST, "", "folder", SECRET);
+    });
 
     JsonNode list = get("/v1/entities/memo?states=true").expect(200).body();
 
@@ -260,11 +259,10 @@ class LostAccessUnderRulesTest {
     put("folder", "all", "", "folder");
     put("early", "", "folder", "plain");
     fill("", "folder");
-    interruptWith(
-        () -> {
-          put("folder", "strangers", "", "folder");
-          put(LAST, "", "folder", SECRET);
-        });
+    interruptWith(() -> {
+      put("folder", "strangers", "", "folder");
+      put(LAST, "", "folder", SECRET);
+    });
 
     String children = "/v1/public/" + path("memo/" + id("folder")) + "/children?child=memo";
     JsonNode list = cluster.getAnonymously(0, children).expect(200).body();
@@ -277,11 +275,10 @@ class LostAccessUnderRulesTest {
     put("root", "strangers", "", "root");
     put("folder", "", "root", me);
     put("leaf", "", "folder", SECRET);
-    interruptWith(
-        () -> {
-          leave(me);
-          put("root", me, "", "root");
-        });
+    interruptWith(() -> {
+      leave(me);
+      put("root", me, "", "root");
+    });
   }
 
   @Test
@@ -326,11 +323,10 @@ class LostAccessUnderRulesTest {
     put("theirs", "strangers", "", "folder");
     conflict("a", "ours");
     conflict(SECRET, "theirs");
-    interruptWith(
-        () -> {
-          leave(me);
-          put("theirs", me, "", "folder");
-        });
+    interruptWith(() -> {
+      leave(me);
+      put("theirs", me, "", "folder");
+    });
 
     JsonNode page = get("/v1/conflicts?limit=2").expect(200).body();
 
@@ -355,11 +351,10 @@ class LostAccessUnderRulesTest {
     put(LAST, "", "folder", "plain");
     cluster.settle();
     assertThat(refusal(1).why()).isEqualTo("the memo says: plain");
-    interruptWith(
-        () -> {
-          leave(me);
-          put(LAST, "", "folder", SECRET);
-        });
+    interruptWith(() -> {
+      leave(me);
+      put(LAST, "", "folder", SECRET);
+    });
 
     Verdict verdict = refusal(2);
 

@@ -120,13 +120,12 @@ final class OfflineAuthors {
         }
         made.add(new Made(open(device, entity).write(command).number(), entity, command));
       }
-      device.batch(
-          writer -> {
-            for (String entity : workload.related(entities)) {
-              JsonNode command = workload.addition(entity, 0);
-              batch.add(new Made(open(writer, entity).write(command).number(), entity, command));
-            }
-          });
+      device.batch(writer -> {
+        for (String entity : workload.related(entities)) {
+          JsonNode command = workload.addition(entity, 0);
+          batch.add(new Made(open(writer, entity).write(command).number(), entity, command));
+        }
+      });
     }
     leave(time, at -> deviceReturns(name, at, made, batch, seen));
   }
@@ -211,21 +210,18 @@ final class OfflineAuthors {
   private QueuedWrite outcome(EdgeClient device, Made write) {
     QueuedWrite[] found = new QueuedWrite[1];
     await("the verdict on " + write)
-        .untilAsserted(
-            () -> {
-              device.sync().join();
-              found[0] =
-                  device.queue().all().stream()
-                      .filter(it -> it.number() == write.number())
-                      .findFirst()
-                      .orElseThrow();
-              if (found[0].status() == Status.SENDING) {
-                cluster.passBatchDeadline();
-              }
-              assertThat(found[0].status())
-                  .as("%s", found[0])
-                  .isNotIn(Status.PENDING, Status.SENDING);
-            });
+        .untilAsserted(() -> {
+          device.sync().join();
+          found[0] =
+              device.queue().all().stream()
+                  .filter(it -> it.number() == write.number())
+                  .findFirst()
+                  .orElseThrow();
+          if (found[0].status() == Status.SENDING) {
+            cluster.passBatchDeadline();
+          }
+          assertThat(found[0].status()).as("%s", found[0]).isNotIn(Status.PENDING, Status.SENDING);
+        });
     return Objects.requireNonNull(found[0]);
   }
 
@@ -234,17 +230,16 @@ final class OfflineAuthors {
     List<String> entities = Workload.SHARED.stream().filter(it -> !oracle.isErased(it)).toList();
     entities.forEach(entity -> open(device, entity));
     await(device.device() + " shows the oracle's states")
-        .untilAsserted(
-            () -> {
-              assertThat(device.sync().join().error()).isNull();
-              for (String entity : entities) {
-                var view = open(device, entity).view();
-                assertThat(view.pending()).as("pending writes to %s", entity).isZero();
-                assertThat(ClockedCluster.json("%s", view.value()))
-                    .as("%s at %s", entity, device.device())
-                    .isEqualTo(oracle.state(entity, 0));
-              }
-            });
+        .untilAsserted(() -> {
+          assertThat(device.sync().join().error()).isNull();
+          for (String entity : entities) {
+            var view = open(device, entity).view();
+            assertThat(view.pending()).as("pending writes to %s", entity).isZero();
+            assertThat(ClockedCluster.json("%s", view.value()))
+                .as("%s at %s", entity, device.device())
+                .isEqualTo(oracle.state(entity, 0));
+          }
+        });
     entities.forEach(entity -> cluster.acknowledge(open(device, entity).token()));
   }
 

@@ -20,37 +20,33 @@ public record Operator(ClockedCluster cluster) {
   }
 
   public void awaitCount(int node, String counter, long count) {
-    eventually(
-        () -> {
-          Response read = cluster.get(node, "/v1/entities/counter/" + counter).expect(200);
-          assertThat(read.body().at("/state/value").asLong(-1)).as("%s", read).isEqualTo(count);
-        });
+    eventually(() -> {
+      Response read = cluster.get(node, "/v1/entities/counter/" + counter).expect(200);
+      assertThat(read.body().at("/state/value").asLong(-1)).as("%s", read).isEqualTo(count);
+    });
   }
 
   /** Returns the detail of the first alarm of a kind. */
   public String awaitAlarm(int node, String kind) {
     AtomicReference<List<String>> details = new AtomicReference<>();
-    eventually(
-        () -> {
-          Response status = cluster.get(node, "/v1/status").expect(200);
-          details.set(
-              status
-                  .body()
-                  .path("alarms")
-                  .valueStream()
-                  .filter(alarm -> alarm.path("kind").asText().equals(kind))
-                  .map(alarm -> alarm.path("detail").asText())
-                  .toList());
-          assertThat(details.get()).as("%s in %s", kind, status).isNotEmpty();
-        });
+    eventually(() -> {
+      Response status = cluster.get(node, "/v1/status").expect(200);
+      details.set(
+          status
+              .body()
+              .path("alarms")
+              .valueStream()
+              .filter(alarm -> alarm.path("kind").asText().equals(kind))
+              .map(alarm -> alarm.path("detail").asText())
+              .toList());
+      assertThat(details.get()).as("%s in %s", kind, status).isNotEmpty();
+    });
     return details.get().get(0);
   }
 
   public void awaitNoAlarm(int node) {
-    eventually(
-        () ->
-            assertThat(cluster.get(node, "/v1/status").expect(200).body().path("alarms"))
-                .isEmpty());
+    eventually(() ->
+        assertThat(cluster.get(node, "/v1/status").expect(200).body().path("alarms")).isEmpty());
   }
 
   void rejoin(int node) {

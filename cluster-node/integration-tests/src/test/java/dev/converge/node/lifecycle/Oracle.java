@@ -148,9 +148,8 @@ final class Oracle {
       if (write.is("add")) {
         additions.add(write);
       } else {
-        additions.removeIf(
-            added ->
-                write.saw(added) && added.command.get("item").equals(write.command.get("item")));
+        additions.removeIf(added ->
+            write.saw(added) && added.command.get("item").equals(write.command.get("item")));
       }
     }
     ObjectNode cart = json("{'items':{},'checkedOut':false}");

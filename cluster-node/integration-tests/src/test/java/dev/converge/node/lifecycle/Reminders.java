@@ -84,18 +84,14 @@ final class Reminders {
   void verifyRings() {
     for (int node : cluster.running()) {
       await("the reminders at " + cluster.name(node))
-          .untilAsserted(
-              () -> {
-                Map<String, String> fired = new TreeMap<>();
-                cluster
-                    .states(node, "reminder")
-                    .forEach((id, state) -> fired.put(id, fired(state)));
-                Map<String, String> expected = new TreeMap<>();
-                dueMillis.forEach(
-                    (id, due) ->
-                        expected.put(id, due <= clock.wallMillis() ? "1 " + CHANNELS : "0 []"));
-                assertThat(fired).isEqualTo(expected);
-              });
+          .untilAsserted(() -> {
+            Map<String, String> fired = new TreeMap<>();
+            cluster.states(node, "reminder").forEach((id, state) -> fired.put(id, fired(state)));
+            Map<String, String> expected = new TreeMap<>();
+            dueMillis.forEach((id, due) ->
+                expected.put(id, due <= clock.wallMillis() ? "1 " + CHANNELS : "0 []"));
+            assertThat(fired).isEqualTo(expected);
+          });
     }
   }
 
@@ -122,13 +118,12 @@ final class Reminders {
 
   private List<Notice> expectedNotices() {
     List<Notice> notices = new ArrayList<>();
-    dueMillis.forEach(
-        (id, due) -> {
-          notices.add(armed(id));
-          if (due <= clock.wallMillis()) {
-            notices.add(rang(id));
-          }
-        });
+    dueMillis.forEach((id, due) -> {
+      notices.add(armed(id));
+      if (due <= clock.wallMillis()) {
+        notices.add(rang(id));
+      }
+    });
     return notices;
   }
 

@@ -110,37 +110,31 @@ class ReturnInPlaceTest {
         cluster.node(node).faults().cut(Set.of("node-4", "node-5"));
       }
       await("the network partition")
-          .until(
-              () ->
-                  cluster.get(4, "/v1/entities/note/old?read=majority&timeout=1s").status() == 503);
+          .until(() ->
+              cluster.get(4, "/v1/entities/note/old?read=majority&timeout=1s").status() == 503);
       patch(cluster, 4, "note/old", "'title':2");
       patch(cluster, 4, "note/new", "'title':2");
       JsonNode untitled = json("{'command':'patch','fields':{'text':'in a batch'}}");
       cluster.writeTogether(4, Map.of("note/a", untitled, "note/b", untitled)).expect(200);
       patch(cluster, 4, "member/lea", "'user':'lea','team':'north','role':'lead'");
       await("the tail at node-4")
-          .untilAsserted(
-              () -> {
-                assertThat(titled(cluster, 2)).containsExactly("new", "old");
-                assertThat(jobsOf(cluster, "lea")).containsExactly("j");
-              });
+          .untilAsserted(() -> {
+            assertThat(titled(cluster, 2)).containsExactly("new", "old");
+            assertThat(jobsOf(cluster, "lea")).containsExactly("j");
+          });
       await("the suspension")
-          .until(
-              () ->
-                  NodeInternals.partitions(cluster.node(0)).get(0).replicas().suspended().size()
-                      == 2);
+          .until(() ->
+              NodeInternals.partitions(cluster.node(0)).get(0).replicas().suspended().size() == 2);
       cluster.stop(4);
       cluster.forgetAcknowledgements();
 
       cluster.running().forEach(node -> cluster.node(node).faults().heal());
       await("the return")
           .ignoreExceptions()
-          .until(
-              () ->
-                  !Handover.removedTailsOf(
-                              NodeInternals.partitions(cluster.node(3)).get(0).database())
-                          .isEmpty()
-                      && cluster.node(3).isReady());
+          .until(() ->
+              !Handover.removedTailsOf(NodeInternals.partitions(cluster.node(3)).get(0).database())
+                      .isEmpty()
+                  && cluster.node(3).isReady());
 
       assertThat(titled(cluster, 2)).isEmpty();
       assertThat(titled(cluster, 1)).containsExactly("old");
@@ -151,11 +145,10 @@ class ReturnInPlaceTest {
       cluster.start(deployment, 4);
       await("the recovered writes")
           .ignoreExceptions()
-          .untilAsserted(
-              () -> {
-                assertThat(titled(cluster, 2)).containsExactly("new", "old");
-                assertThat(jobsOf(cluster, "lea")).containsExactly("j");
-              });
+          .untilAsserted(() -> {
+            assertThat(titled(cluster, 2)).containsExactly("new", "old");
+            assertThat(jobsOf(cluster, "lea")).containsExactly("j");
+          });
       await("the release of the copy of that tail")
           .ignoreExceptions()
           .until(() -> !doneJournals(cluster).isEmpty());

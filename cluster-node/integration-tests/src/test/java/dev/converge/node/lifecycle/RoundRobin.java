@@ -46,12 +46,11 @@ final class RoundRobin implements AutoCloseable {
           .forEach(it -> request.header(name, it));
     }
     HTTP.sendAsync(request.build(), BodyHandlers.ofByteArray())
-        .whenComplete(
-            (response, error) ->
-                respond(
-                    exchange,
-                    error == null ? response.statusCode() : 502,
-                    error == null ? response.body() : new byte[0]));
+        .whenComplete((response, error) ->
+            respond(
+                exchange,
+                error == null ? response.statusCode() : 502,
+                error == null ? response.body() : new byte[0]));
   }
 
   private static void respond(HttpExchange exchange, int status, byte[] body) {

@@ -254,11 +254,10 @@ class SetAsideOnNodesTest {
         assertThat(run(node, ORDER, new Order.Status(noReply()))).isEqualTo("over");
         assertThat(state(node, GUESTS)).hasToString("ada,bob,eve");
         await("all conflicts are listed")
-            .untilAsserted(
-                () ->
-                    assertThat(node.entities().conflicted())
-                        .extracting(EntityKey::type)
-                        .containsExactly("account", "guests", "order", "post"));
+            .untilAsserted(() ->
+                assertThat(node.entities().conflicted())
+                    .extracting(EntityKey::type)
+                    .containsExactly("account", "guests", "order", "post"));
         assertThat(node.entities().status().damaged()).isEmpty();
       }
     }

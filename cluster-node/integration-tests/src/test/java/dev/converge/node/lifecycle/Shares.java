@@ -87,12 +87,11 @@ final class Shares {
   private void awaitShare(EdgeClient till, long units) {
     EdgeEscrow tea = till.escrow("tea");
     await("a share of " + units)
-        .untilAsserted(
-            () -> {
-              assertThat(till.sync().join().error()).isNull();
-              assertThat(till.queue().unsent()).isEmpty();
-              assertThat(tea.share()).isEqualTo(units);
-            });
+        .untilAsserted(() -> {
+          assertThat(till.sync().join().error()).isNull();
+          assertThat(till.queue().unsent()).isEmpty();
+          assertThat(tea.share()).isEqualTo(units);
+        });
     assertThat(till.queue().refused()).isEmpty();
     cluster.acknowledge(tea.token());
   }

@@ -52,11 +52,10 @@ final class Site {
 
   /** Checks that a node still has the states that the devices last saw. */
   void verify(int node) {
-    states.forEach(
-        (entity, state) ->
-            assertThat(cluster.read(node, entity).expect(200).body().path("state"))
-                .as("%s at %s", entity, cluster.name(node))
-                .isEqualTo(state));
+    states.forEach((entity, state) ->
+        assertThat(cluster.read(node, entity).expect(200).body().path("state"))
+            .as("%s at %s", entity, cluster.name(node))
+            .isEqualTo(state));
   }
 
   private void run(String step, int node) throws Exception {

@@ -24,11 +24,10 @@ final class StatesReader {
   /** Reads the first state only, which fixes the position of all others. */
   void begin(int node) {
     await("a first state of " + type)
-        .until(
-            () -> {
-              readPage(node, 1);
-              return !states.isEmpty();
-            });
+        .until(() -> {
+          readPage(node, 1);
+          return !states.isEmpty();
+        });
   }
 
   /** Returns a reader at the same position, with pages of another size. */

@@ -63,10 +63,9 @@ record Stocks(ClockedCluster cluster) {
     change(nodes.get(0), 1).expect(200);
     List<CompletableFuture<Response>> sales =
         nodes.stream()
-            .map(
-                node ->
-                    CompletableFuture.supplyAsync(
-                        () -> change(node, -1), task -> new Thread(task).start()))
+            .map(node ->
+                CompletableFuture.supplyAsync(
+                    () -> change(node, -1), task -> new Thread(task).start()))
             .toList();
     assertThat(sales.stream().map(CompletableFuture::join).filter(it -> it.status() != 200))
         .hasSize(nodes.size() - 1)

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.node.NodeInternals;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.replica.journal.JournalDatabase;
 import dev.converge.replica.membership.suspension.Handover;
 import dev.converge.replica.partition.PartitionLayout;
-import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
 import dev.converge.replica.wire.RowHash;
@@ -73,7 +73,8 @@ final class TailHistories implements AutoCloseable {
           partitions.count = %s
           replicas.suspend-after = 10s
           indexes { note.by-value = fields.title, cart.by-value = items.tea }
-        }""";
+        }\
+        """;
     cluster.restartEndedNodes();
     cluster.start(
         new Deployment(
@@ -209,17 +210,15 @@ final class TailHistories implements AutoCloseable {
   private void awaitReturn() {
     await("the return")
         .ignoreExceptions()
-        .until(
-            () ->
-                cluster.running().stream().allMatch(node -> suspensions(node) == 0)
-                    && cluster.node(ISOLATED).unavailablePartitions().isEmpty()
-                    && cluster.node(ISOLATED).isReady());
+        .until(() ->
+            cluster.running().stream().allMatch(node -> suspensions(node) == 0)
+                && cluster.node(ISOLATED).unavailablePartitions().isEmpty()
+                && cluster.node(ISOLATED).isReady());
     cluster.settle();
     await("equal logs")
-        .until(
-            () ->
-                IntStream.range(0, layout.count())
-                    .allMatch(i -> journals(0).get(i).held().equals(journals(2).get(i).held())));
+        .until(() ->
+            IntStream.range(0, layout.count())
+                .allMatch(i -> journals(0).get(i).held().equals(journals(2).get(i).held())));
     assertThat(cluster.get(ISOLATED, "/v1/replicas").body().path("notes")).isEmpty();
   }
 
@@ -288,17 +287,13 @@ final class TailHistories implements AutoCloseable {
     List<JsonNode> events = new ArrayList<>();
     String[] after = {""};
     await("the feed at " + cluster.name(node))
-        .until(
-            () -> {
-              JsonNode page =
-                  cluster.get(node, "/v1/feed?limit=1000" + after[0]).expect(200).body();
-              page.path("events").forEach(events::add);
-              after[0] = "&from=" + ClockedCluster.encoded(page.path("next").asText());
-              return events.stream()
-                      .filter(it -> it.path("id").asText().equals("unrelated"))
-                      .count()
-                  == 2L * rounds;
-            });
+        .until(() -> {
+          JsonNode page = cluster.get(node, "/v1/feed?limit=1000" + after[0]).expect(200).body();
+          page.path("events").forEach(events::add);
+          after[0] = "&from=" + ClockedCluster.encoded(page.path("next").asText());
+          return events.stream().filter(it -> it.path("id").asText().equals("unrelated")).count()
+              == 2L * rounds;
+        });
     return events;
   }
 

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.QueuedWrite;
-import dev.converge.node.testing.ListPages;
 import dev.converge.node.json.Json;
+import dev.converge.node.testing.ListPages;
 import java.net.http.HttpResponse;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -122,10 +122,9 @@ final class TeamJobs {
       assertThat(fields.path("state").asText()).isEqualTo("done");
       assertThat(fields.path("title").asText()).isEqualTo(LONG_TITLE);
       assertThat(fields.path("photos").size()).isEqualTo(photos.size());
-      photos.forEach(
-          (reference, content) ->
-              assertThat(lead.document(KEPT).file(reference).join())
-                  .isEqualTo(content.getBytes(UTF_8)));
+      photos.forEach((reference, content) ->
+          assertThat(lead.document(KEPT).file(reference).join())
+              .isEqualTo(content.getBytes(UTF_8)));
     }
   }
 
@@ -133,21 +132,20 @@ final class TeamJobs {
   private void send(UserDevice device) {
     EdgeClient client = device.client();
     await("the writes and files of " + device.user())
-        .untilAsserted(
-            () -> {
-              for (QueuedWrite write : client.queue().refused()) {
-                if (isHeld(write)) {
-                  client.queue().again(write.number());
-                }
-              }
-              if (client.uploads().stream().anyMatch(upload -> upload.error() != null)) {
-                cluster.passBatchDeadline(); // shortens the pause before the next attempt
-              }
-              device.assertSynced();
-              assertThat(client.queue().refused()).noneMatch(TeamJobs::isHeld);
-              assertThat(client.uploads()).isEmpty();
-              assertThat(device.document(KEPT).view().pending()).isZero();
-            });
+        .untilAsserted(() -> {
+          for (QueuedWrite write : client.queue().refused()) {
+            if (isHeld(write)) {
+              client.queue().again(write.number());
+            }
+          }
+          if (client.uploads().stream().anyMatch(upload -> upload.error() != null)) {
+            cluster.passBatchDeadline(); // shortens the pause before the next attempt
+          }
+          device.assertSynced();
+          assertThat(client.queue().refused()).noneMatch(TeamJobs::isHeld);
+          assertThat(client.uploads()).isEmpty();
+          assertThat(device.document(KEPT).view().pending()).isZero();
+        });
     cluster.acknowledge(device.document(KEPT).token());
   }
 
@@ -175,12 +173,11 @@ final class TeamJobs {
           .isNotEmpty()
           .isEqualTo(rules.readable(user, all));
     }
-    photos.forEach(
-        (reference, content) -> {
-          String file = KEPT + "/files/" + reference.path("$file").asText();
-          assertThat(new String(get(LEAD, node, file).body(), UTF_8)).isEqualTo(content);
-          assertThat(get(OUTSIDER, node, file).statusCode()).isEqualTo(404);
-        });
+    photos.forEach((reference, content) -> {
+      String file = KEPT + "/files/" + reference.path("$file").asText();
+      assertThat(new String(get(LEAD, node, file).body(), UTF_8)).isEqualTo(content);
+      assertThat(get(OUTSIDER, node, file).statusCode()).isEqualTo(404);
+    });
   }
 
   /** Waits only for an index to be rebuilt or a file to be copied. */

@@ -63,9 +63,8 @@ final class TeamPages {
   /** Fails unless each page is below a job, or below a deleted document. */
   static void assertReachable(Map<String, JsonNode> all) {
     all.keySet()
-        .forEach(
-            key ->
-                assertThat(line(key, all)).as("the ancestors of %s", key).doesNotHaveDuplicates());
+        .forEach(key ->
+            assertThat(line(key, all)).as("the ancestors of %s", key).doesNotHaveDuplicates());
   }
 
   /** Creates one deep tree, and a few single pages. */
@@ -132,17 +131,12 @@ final class TeamPages {
       send(0, "job/p/" + job, json("{'command':'restore'}"));
     }
     Waits.await("every page is back")
-        .untilAsserted(
-            () -> {
-              Map<String, JsonNode> all = TeamRules.agreedContents(cluster);
-              for (int i = 0; i < PAGES; i++) {
-                assertThat(line(page(i), all))
-                    .last()
-                    .asString()
-                    .startsWith("job/")
-                    .isIn(all.keySet());
-              }
-            });
+        .untilAsserted(() -> {
+          Map<String, JsonNode> all = TeamRules.agreedContents(cluster);
+          for (int i = 0; i < PAGES; i++) {
+            assertThat(line(page(i), all)).last().asString().startsWith("job/").isIn(all.keySet());
+          }
+        });
   }
 
   private String sharing() {

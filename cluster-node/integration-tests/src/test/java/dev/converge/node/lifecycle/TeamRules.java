@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.testing.ListPages;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.json.Json;
+import dev.converge.node.testing.ListPages;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -87,18 +87,17 @@ record TeamRules(String personField, int maxTitle) {
     Set<String> teams = teams(user, all, role -> true);
     Set<String> led = teams(user, all, "lead"::equals);
     Map<String, JsonNode> readable = new TreeMap<>();
-    all.forEach(
-        (key, content) -> {
-          JsonNode job = jobOf(key, all).orElseGet(Json::object);
-          boolean mayRead =
-              key.startsWith("member/")
-                  ? teams.contains(content.path("team").asText())
-                  : (led.contains(job.path("team").asText())
-                      || job.path(personField).asText().equals(user));
-          if (mayRead) {
-            readable.put(key, content);
-          }
-        });
+    all.forEach((key, content) -> {
+      JsonNode job = jobOf(key, all).orElseGet(Json::object);
+      boolean mayRead =
+          key.startsWith("member/")
+              ? teams.contains(content.path("team").asText())
+              : (led.contains(job.path("team").asText())
+                  || job.path(personField).asText().equals(user));
+      if (mayRead) {
+        readable.put(key, content);
+      }
+    });
     Set<String> jobs = Set.copyOf(readable.keySet());
     all.keySet().stream()
         .filter(key -> key.startsWith("page/") && TeamPages.mayRead(user, key, all, jobs))
@@ -123,14 +122,13 @@ record TeamRules(String personField, int maxTitle) {
 
   private static Set<String> teams(String user, Map<String, JsonNode> all, Predicate<String> role) {
     Set<String> teams = new HashSet<>();
-    all.forEach(
-        (key, fields) -> {
-          if (key.startsWith("member/")
-              && fields.path("user").asText().equals(user)
-              && role.test(fields.path("role").asText())) {
-            teams.add(fields.path("team").asText());
-          }
-        });
+    all.forEach((key, fields) -> {
+      if (key.startsWith("member/")
+          && fields.path("user").asText().equals(user)
+          && role.test(fields.path("role").asText())) {
+        teams.add(fields.path("team").asText());
+      }
+    });
     return teams;
   }
 

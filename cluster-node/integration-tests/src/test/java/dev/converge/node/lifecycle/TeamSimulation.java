@@ -385,11 +385,10 @@ final class TeamSimulation implements AutoCloseable {
       case 1, 2 -> job.ifPresent(key -> patch(device, key, assignment));
       case 3 -> member.ifPresent(key -> patch(device, newMember(), invitation));
       default ->
-          member.ifPresent(
-              key -> {
-                note(device, "deletes " + key);
-                device.document(key).delete();
-              });
+          member.ifPresent(key -> {
+            note(device, "deletes " + key);
+            device.document(key).delete();
+          });
     }
   }
 
@@ -407,15 +406,14 @@ final class TeamSimulation implements AutoCloseable {
     // The writes of devices may still be replicating, so the oracle is evaluated in each attempt.
     Waits.await("devices and streams have what their users may read")
         .pollInterval(Duration.ofMillis(100))
-        .untilAsserted(
-            () -> {
-              online.forEach(UserDevice::assertSynced);
-              Map<String, JsonNode> all = TeamRules.agreedContents(cluster);
-              TeamPages.assertReachable(all);
-              online.forEach(device -> device.assertExactlyReadable(RULES, all));
-              sent.forEach(batch -> batch.verify(all, everDeleted));
-              stream.ifPresent(it -> verifyStream(it, all));
-            });
+        .untilAsserted(() -> {
+          online.forEach(UserDevice::assertSynced);
+          Map<String, JsonNode> all = TeamRules.agreedContents(cluster);
+          TeamPages.assertReachable(all);
+          online.forEach(device -> device.assertExactlyReadable(RULES, all));
+          sent.forEach(batch -> batch.verify(all, everDeleted));
+          stream.ifPresent(it -> verifyStream(it, all));
+        });
     cluster.running().forEach(traffic::findDeletions);
     int accepted = (int) sent.stream().filter(it -> it.refusals().isEmpty()).count();
     acceptedBatches += accepted;

@@ -153,14 +153,12 @@ final class Tickets {
     }
     cluster.settle();
     await("the feed has the expiry and the purge")
-        .untilAsserted(
-            () -> {
-              follow(0);
-              assertThat(read)
-                  .containsSubsequence(
-                      "idle patched", "idle patched", "idle deleted", "idle purged")
-                  .containsSubsequence("deleted deleted", "deleted purged");
-            });
+        .untilAsserted(() -> {
+          follow(0);
+          assertThat(read)
+              .containsSubsequence("idle patched", "idle patched", "idle deleted", "idle purged")
+              .containsSubsequence("deleted deleted", "deleted purged");
+        });
     assertThat(read).doesNotContain("pinned deleted", "used purged");
     if (!wasEverIdle) {
       assertThat(read).doesNotContain("used deleted");
@@ -171,14 +169,13 @@ final class Tickets {
     for (int node : cluster.running()) {
       await("the purge of " + id + " at " + cluster.name(node))
           .pollInterval(Duration.ofMillis(200))
-          .until(
-              () -> {
-                boolean isPurged = isPurged(node, id);
-                if (!isPurged) {
-                  cluster.pass(Duration.ofMinutes(30));
-                }
-                return isPurged;
-              });
+          .until(() -> {
+            boolean isPurged = isPurged(node, id);
+            if (!isPurged) {
+              cluster.pass(Duration.ofMinutes(30));
+            }
+            return isPurged;
+          });
       Response restore = write(node, id, "{'command':'restore'}");
       assertThat(restore.expect(422).body().path("detail").asText()).contains("was purged");
     }
@@ -224,12 +221,11 @@ final class Tickets {
 
   private static void awaitState(EdgeClient device, String id, JsonNode expected) {
     await(device.device() + " shows " + expected)
-        .untilAsserted(
-            () -> {
-              var ticket = device.entity(TYPE, id);
-              assertThat(device.sync().join().error()).isNull();
-              assertThat(json("%s", ticket.view().value())).isEqualTo(expected);
-            });
+        .untilAsserted(() -> {
+          var ticket = device.entity(TYPE, id);
+          assertThat(device.sync().join().error()).isNull();
+          assertThat(json("%s", ticket.view().value())).isEqualTo(expected);
+        });
   }
 
   private Response write(int node, String id, String command) {

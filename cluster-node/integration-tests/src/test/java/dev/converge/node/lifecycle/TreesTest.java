@@ -160,11 +160,10 @@ class TreesTest {
 
   private static void awaitShown(EdgeClient device, String type, int count) {
     await(count + " of " + type)
-        .untilAsserted(
-            () -> {
-              device.sync().join();
-              assertThat(device.query(Query.of(type))).hasSize(count);
-            });
+        .untilAsserted(() -> {
+          device.sync().join();
+          assertThat(device.query(Query.of(type))).hasSize(count);
+        });
   }
 
   private static void partitioned(Runnable writes) {
@@ -232,16 +231,15 @@ class TreesTest {
   void aDeviceRecoversFromAnOverruledMoveOfACustomAncestor(int overruler, int earlierEdits) {
     String id = "k" + overruler + earlierEdits;
     shelfWithTask(id);
-    partitioned(
-        () -> {
-          awaitSynced("task", id, 1, 1);
-          for (int i = 0; i < earlierEdits; i++) {
-            moveShelf(0, id, id, 2);
-          }
-          moveShelf(0, id, id + "/missing", 3);
-          awaitSynced("task", id, 0, 0);
-          moveShelf(overruler, id, id, 4);
-        });
+    partitioned(() -> {
+      awaitSynced("task", id, 1, 1);
+      for (int i = 0; i < earlierEdits; i++) {
+        moveShelf(0, id, id, 2);
+      }
+      moveShelf(0, id, id + "/missing", 3);
+      awaitSynced("task", id, 0, 0);
+      moveShelf(overruler, id, id, 4);
+    });
     awaitSynced("task", id, 1, 1);
   }
 
@@ -250,12 +248,11 @@ class TreesTest {
     shelfWithTask("q");
     awaitSynced("task", "q", 0, 1);
     List<Long> before = indexSteps("task|q/t");
-    partitioned(
-        () -> {
-          for (int rank = 2; rank < 10; rank++) {
-            moveShelf(rank % 2, "q", "q", rank);
-          }
-        });
+    partitioned(() -> {
+      for (int rank = 2; rank < 10; rank++) {
+        moveShelf(rank % 2, "q", "q", rank);
+      }
+    });
     for (int rank = 10; rank < 150; rank++) {
       moveShelf(rank % 2, "q", "q", rank);
     }
@@ -274,13 +271,12 @@ class TreesTest {
     workspace(id);
     put(moved, hides ? shown : hidden);
     put("note/" + id + "/y", "'up':'" + id + "/x'");
-    partitioned(
-        () -> {
-          awaitNotes(id, 1, hides ? 3 : 1);
-          put(moved, hides ? hidden : shown);
-          awaitNotes(id, 0, hides ? 1 : 3);
-          cluster.write(1, path(moved), patch(hides ? shown : hidden)).expect(200);
-        });
+    partitioned(() -> {
+      awaitNotes(id, 1, hides ? 3 : 1);
+      put(moved, hides ? hidden : shown);
+      awaitNotes(id, 0, hides ? 1 : 3);
+      cluster.write(1, path(moved), patch(hides ? shown : hidden)).expect(200);
+    });
     assertThat(read("bob", 1, moved)).isEqualTo(hides ? 200 : 404);
     awaitNotes(id, 1, hides ? 3 : 1);
   }
@@ -289,13 +285,12 @@ class TreesTest {
   void aDeviceRecoversFromADeletionThatReachesItsNextGatewayAlreadyUndone() {
     workspace("u");
     put("note/u/x", "'up':'u/top'");
-    partitioned(
-        () -> {
-          awaitNotes("u", 1, 2);
-          write("bob", 0, "note/u/top", DELETE).expect(200);
-          awaitNotes("u", 0, 0);
-          write("bob", 0, "note/u/top", RESTORE).expect(200);
-        });
+    partitioned(() -> {
+      awaitNotes("u", 1, 2);
+      write("bob", 0, "note/u/top", DELETE).expect(200);
+      awaitNotes("u", 0, 0);
+      write("bob", 0, "note/u/top", RESTORE).expect(200);
+    });
     awaitNotes("u", 1, 2);
   }
 
@@ -333,11 +328,10 @@ class TreesTest {
     workspace("c");
     put("note/c/x", "'up':'c/top'");
     put("note/c/y", "'job':'c'");
-    partitioned(
-        () -> {
-          write("ann", 0, "note/c/x", patch("'up':'c/y'")).expect(200);
-          write("bob", 1, "note/c/y", patch("'up':'c/x','job':null,'title':'kept'")).expect(200);
-        });
+    partitioned(() -> {
+      write("ann", 0, "note/c/x", patch("'up':'c/y'")).expect(200);
+      write("bob", 1, "note/c/y", patch("'up':'c/x','job':null,'title':'kept'")).expect(200);
+    });
     for (int node : cluster.running()) {
       await("the conflict").untilAsserted(() -> assertThat(conflicts(node)).hasSize(1));
       assertThat(fields(node, "note/c/y")).isEqualTo(json("{'job':'c','title':'kept'}"));
@@ -383,12 +377,11 @@ class TreesTest {
     put("note/e/old", "'up':'e/top'");
     put("note/e/x", "'up':'e/top'");
     put("note/e/y", "'up':'e/old'");
-    partitioned(
-        () -> {
-          write("ann", 0, "note/e/x", patch("'up':'e/y'")).expect(200);
-          write("bob", 1, "note/e/y", patch("'up':'e/x'")).expect(200);
-          write("bob", 1, "note/e/old", DELETE).expect(200);
-        });
+    partitioned(() -> {
+      write("ann", 0, "note/e/x", patch("'up':'e/y'")).expect(200);
+      write("bob", 1, "note/e/y", patch("'up':'e/x'")).expect(200);
+      write("bob", 1, "note/e/old", DELETE).expect(200);
+    });
     await("the repair")
         .until(() -> read("ann", 0, "note/e/y") == 200 && read("ann", 1, "note/e/y") == 200);
   }
@@ -435,11 +428,10 @@ class TreesTest {
       if (restores) {
         phone.document("member", id).restore();
         phone.document("member", id).update(fields -> fields.put("role", "any"));
-        assertThatThrownBy(
-                () ->
-                    phone
-                        .document("member", id)
-                        .update(fields -> fields.put("n", fields.path("n").asInt() + 1)))
+        assertThatThrownBy(() ->
+                phone
+                    .document("member", id)
+                    .update(fields -> fields.put("n", fields.path("n").asInt() + 1)))
             .hasMessageContaining("is not loaded");
       } else {
         phone.document("member", id).replace(Map.of("job", id, "user", "cay"));
@@ -492,11 +484,10 @@ class TreesTest {
   void aDecisionDoesNotReviveADocumentEither() {
     workspace("m");
     put("contract/m", "'job':'m','price':1");
-    partitioned(
-        () -> {
-          write("ann", 0, "contract/m", DELETE).expect(200);
-          write("bob", 1, "contract/m", patch("'price':2")).expect(200);
-        });
+    partitioned(() -> {
+      write("ann", 0, "contract/m", DELETE).expect(200);
+      write("bob", 1, "contract/m", patch("'price':2")).expect(200);
+    });
     cluster.read(0, "contract/m").expect(200);
     JsonNode conflict =
         cluster.get(0, "/v1/entities/contract/m/conflicts").body().at("/conflicts/0");

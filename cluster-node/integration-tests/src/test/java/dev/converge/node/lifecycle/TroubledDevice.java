@@ -115,11 +115,10 @@ final class TroubledDevice implements AutoCloseable {
     enrol("counter", "ledger");
     expectRefusal(lost);
     await("the cart leaves the device")
-        .untilAsserted(
-            () -> {
-              device.sync().join();
-              assertThat(value(entity("cart/a"))).isEmpty();
-            });
+        .untilAsserted(() -> {
+          device.sync().join();
+          assertThat(value(entity("cart/a"))).isEmpty();
+        });
     enrol("counter", "cart", "ledger");
   }
 
@@ -135,11 +134,10 @@ final class TroubledDevice implements AutoCloseable {
   private void expectRefusal(Written write) {
     device.resume();
     await("a refusal")
-        .until(
-            () -> {
-              sync();
-              return write.verdict().isDone();
-            });
+        .until(() -> {
+          sync();
+          return write.verdict().isDone();
+        });
     QueuedWrite refused = write.verdict().join();
     assertThat(refused.rule()).as("%s", refused).isEqualTo("not-allowed");
     device.queue().drop(write.number());
@@ -183,16 +181,15 @@ final class TroubledDevice implements AutoCloseable {
   private void awaitEqual() {
     List<EdgeEntity> followed = List.of(entity(COUNTER), entity("cart/a"), entity("ledger/a"));
     await("the troubled device shows the oracle's states")
-        .untilAsserted(
-            () -> {
-              assertThat(sync()).as("%s", device.status()).isTrue();
-              assertThat(device.queue().unsent()).isEmpty();
-              assertThat(value(followed.get(0))).isEqualTo(oracle.state(COUNTER, 0));
-              assertThat(value(followed.get(1))).isEqualTo(oracle.state("cart/a", 0));
-              assertThat(value(followed.get(2)).path("cents"))
-                  .as("%s", device.status())
-                  .isEqualTo(oracle.state("ledger/a", 0).path("cents"));
-            });
+        .untilAsserted(() -> {
+          assertThat(sync()).as("%s", device.status()).isTrue();
+          assertThat(device.queue().unsent()).isEmpty();
+          assertThat(value(followed.get(0))).isEqualTo(oracle.state(COUNTER, 0));
+          assertThat(value(followed.get(1))).isEqualTo(oracle.state("cart/a", 0));
+          assertThat(value(followed.get(2)).path("cents"))
+              .as("%s", device.status())
+              .isEqualTo(oracle.state("ledger/a", 0).path("cents"));
+        });
   }
 
   private static JsonNode value(EdgeEntity entity) {

@@ -114,11 +114,10 @@ final class UserDevice implements AutoCloseable {
    */
   void awaitExactlyReadable(TeamRules rules) {
     await(client.device() + " holds what " + user + " may read")
-        .untilAsserted(
-            () -> {
-              assertSynced();
-              assertExactlyReadable(rules, TeamRules.agreedContents(cluster));
-            });
+        .untilAsserted(() -> {
+          assertSynced();
+          assertExactlyReadable(rules, TeamRules.agreedContents(cluster));
+        });
   }
 
   void assertExactlyReadable(TeamRules rules, Map<String, JsonNode> all) {

@@ -83,11 +83,11 @@ public final class WebhookReceiver implements AutoCloseable {
   /** Returns the settings of a webhook that posts to this receiver. */
   public String settings(String name, String types, String when) {
     return """
-        converge.webhooks.%s {
-          url = "http://127.0.0.1:%s/hook?token=private"
-          types = [%s], secret-file = %s, when = %s
-        }
-        """
+    converge.webhooks.%s {
+      url = "http://127.0.0.1:%s/hook?token=private"
+      types = [%s], secret-file = %s, when = %s
+    }
+    """
         .formatted(
             name,
             server.getAddress().getPort(),

@@ -5,8 +5,8 @@ import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.entity.internal.builtin.Document;
+import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.testing.Requests.Response;
 import dev.converge.replica.clock.MachineClock;

@@ -4,8 +4,8 @@ import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.entity.internal.builtin.Document;
+import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.testing.Requests.Response;
 import dev.converge.replica.clock.MachineClock;
@@ -206,11 +206,10 @@ class WrongClockLifecycleTest {
 
   private void verify(int firstLiveOffer) {
     for (int node : cluster.running()) {
-      written.forEach(
-          (id, at) ->
-              assertThat(isDeleted(node, "note", id) && clock.wallMillis() < at + LIFETIME - 1_000)
-                  .as("note %s has expired early at %s", id, cluster.name(node))
-                  .isFalse());
+      written.forEach((id, at) ->
+          assertThat(isDeleted(node, "note", id) && clock.wallMillis() < at + LIFETIME - 1_000)
+              .as("note %s has expired early at %s", id, cluster.name(node))
+              .isFalse());
       for (int day = firstLiveOffer; day <= DAYS; day++) {
         assertThat(isDeleted(node, "offer", "" + day)).as("offer %s is deleted", day).isFalse();
       }

@@ -164,10 +164,9 @@ class WrongClockTest {
     assertThatThrownBy(
             () -> BackupRestorer.prepare(backup, BackupContents.check(backup), afterAllWrites))
         .hasMessageContaining("a node's clock was ahead")
-        .satisfies(
-            refusal -> {
-              String offered = refusal.getMessage().replaceAll(".*use --until (\\S+).*", "$1");
-              BackupRestorer.prepare(backup, BackupContents.check(backup), Instant.parse(offered));
-            });
+        .satisfies(refusal -> {
+          String offered = refusal.getMessage().replaceAll(".*use --until (\\S+).*", "$1");
+          BackupRestorer.prepare(backup, BackupContents.check(backup), Instant.parse(offered));
+        });
   }
 }

@@ -362,18 +362,17 @@ class LeaseTest {
     ActorSystem<String> system = ActorSystem.create(Behaviors.empty(), "shop", config);
     Cluster.get(system).manager().tell(Join.create(Cluster.get(system).selfMember().address()));
     Behavior<String> billing =
-        Behaviors.setup(
-            context -> {
-              log.add(side + " started");
-              return Behaviors.receive(String.class)
-                  .onSignal(
-                      PostStop.class,
-                      signal -> {
-                        log.add(side + " stopped");
-                        return Behaviors.same();
-                      })
-                  .build();
-            });
+        Behaviors.setup(context -> {
+          log.add(side + " started");
+          return Behaviors.receive(String.class)
+              .onSignal(
+                  PostStop.class,
+                  signal -> {
+                    log.add(side + " stopped");
+                    return Behaviors.same();
+                  })
+              .build();
+        });
     ClusterSingleton.get(system).init(SingletonActor.of(billing, "billing"));
     return system;
   }

@@ -130,14 +130,13 @@ class ShardingOnLeasesTest {
   /** Keeps sending to all entities from all members that run, as their users would. */
   private void awaitAllEntitiesAt(List<ActorSystem> hosts) {
     await("all entities")
-        .until(
-            () -> {
-              for (ActorSystem member : members) {
-                ActorRef region = ClusterSharding.get(member).shardRegion("cart");
-                IntStream.range(0, ENTITIES).forEach(id -> region.tell(id, ActorRef.noSender()));
-              }
-              return running.size() == ENTITIES && hosts.containsAll(running.values());
-            });
+        .until(() -> {
+          for (ActorSystem member : members) {
+            ActorRef region = ClusterSharding.get(member).shardRegion("cart");
+            IntStream.range(0, ENTITIES).forEach(id -> region.tell(id, ActorRef.noSender()));
+          }
+          return running.size() == ENTITIES && hosts.containsAll(running.values());
+        });
   }
 
   @SuppressWarnings("deprecation") // Artery has only the commands of the classic transport.

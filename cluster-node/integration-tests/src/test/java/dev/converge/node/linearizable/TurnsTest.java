@@ -106,16 +106,14 @@ class TurnsTest {
   private static CompletionStage<String> add(int node, String id, String name, int amount) {
     return stock(node, id)
         .run(new Add(name, amount), PATIENT.withRequest(new OriginId(name)))
-        .handle(
-            (answer, error) -> {
-              LOG.add("ended " + name);
-              Throwable cause =
-                  error == null || error.getCause() == null ? error : error.getCause();
-              if (cause == null) {
-                return answer.state().toString();
-              }
-              return cause instanceof CommandRefusedException ? cause.getMessage() : "failed";
-            });
+        .handle((answer, error) -> {
+          LOG.add("ended " + name);
+          Throwable cause = error == null || error.getCause() == null ? error : error.getCause();
+          if (cause == null) {
+            return answer.state().toString();
+          }
+          return cause instanceof CommandRefusedException ? cause.getMessage() : "failed";
+        });
   }
 
   @Test

@@ -1,14 +1,13 @@
 package dev.converge.node.membership;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.testing.FirstStart;
-
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.EntitiesConfig;
+import dev.converge.node.testing.FirstStart;
 import dev.converge.node.testing.Requests;
 import dev.converge.node.testkit.internal.NodeGroup;
 import java.nio.file.Path;

@@ -1,19 +1,18 @@
 package dev.converge.node.membership;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.testing.FirstStart;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.testing.FirstStart;
 import dev.converge.node.testing.Requests;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

@@ -1,7 +1,5 @@
 package dev.converge.node.membership;
 
-import dev.converge.node.timer.ReactingShop;
-
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +11,7 @@ import dev.converge.node.config.internal.RetirementSettings;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.TestClock;
 import dev.converge.node.testing.Requests;
+import dev.converge.node.timer.ReactingShop;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;

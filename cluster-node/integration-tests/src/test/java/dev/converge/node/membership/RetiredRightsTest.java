@@ -71,19 +71,17 @@ class RetiredRightsTest {
       }
 
       await("one of two concurrent takeovers")
-          .until(
-              () ->
-                  Stream.of(0, 1)
-                          .map(
-                              node ->
-                                  CompletableFuture.supplyAsync(
-                                      () -> stock(cluster, node, "race", TAKE_OVER),
-                                      task -> new Thread(task).start()))
-                          .toList()
-                          .stream()
-                          .filter(response -> response.join().status() == 200)
-                          .count()
-                      > 0);
+          .until(() ->
+              Stream.of(0, 1)
+                      .map(node ->
+                          CompletableFuture.supplyAsync(
+                              () -> stock(cluster, node, "race", TAKE_OVER),
+                              task -> new Thread(task).start()))
+                      .toList()
+                      .stream()
+                      .filter(response -> response.join().status() == 200)
+                      .count()
+                  > 0);
       assertThat(
               Stream.of(0, 1)
                   .map(node -> stock(cluster, node, "race", "'op':'decrement','by':10").status()))

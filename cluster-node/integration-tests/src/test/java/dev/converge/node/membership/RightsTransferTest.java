@@ -57,15 +57,10 @@ class RightsTransferTest {
 
       cluster.stop(1);
       await("the retirement")
-          .untilAsserted(
-              () ->
-                  cluster
-                      .post(
-                          0,
-                          "/v1/replicas/retire",
-                          json("{'replicas':['node-2'],'force':true}"),
-                          "")
-                      .expect(200));
+          .untilAsserted(() ->
+              cluster
+                  .post(0, "/v1/replicas/retire", json("{'replicas':['node-2'],'force':true}"), "")
+                  .expect(200));
       for (String key : List.of("stock", "map")) {
         update(cluster, key, "'op':'transfer','to':'node-2'").expect(422);
         update(cluster, key, "'op':'decrement','by':4").expect(200);

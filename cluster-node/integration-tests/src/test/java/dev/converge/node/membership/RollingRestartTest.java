@@ -1,13 +1,12 @@
 package dev.converge.node.membership;
 
-import dev.converge.node.RestartingNode;
-import dev.converge.node.testing.FirstStart;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.RestartingNode;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.testing.FirstStart;
 import dev.converge.node.testing.Loopback;
 import dev.converge.node.testkit.internal.NodeGroup;
 import java.io.IOException;
@@ -108,12 +107,11 @@ class RollingRestartTest {
 
   private void run(Runnable task) {
     Thread thread =
-        new Thread(
-            () -> {
-              while (!isOver) {
-                task.run();
-              }
-            });
+        new Thread(() -> {
+          while (!isOver) {
+            task.run();
+          }
+        });
     thread.start();
     threads.add(thread);
   }

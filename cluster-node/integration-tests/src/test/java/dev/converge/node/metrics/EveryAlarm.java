@@ -44,19 +44,18 @@ final class EveryAlarm {
     metrics.alarms().addRegion(() -> RegionView.of("a", "w1", 1, List.of(lost)));
     metrics
         .stuck()
-        .add(
-            () ->
-                Stream.of(
-                        AlarmKind.STORE_PEER_IGNORED,
-                        AlarmKind.LOST_COMMITS,
-                        AlarmKind.DUPLICATE_PEER,
-                        AlarmKind.SET_ASIDE,
-                        AlarmKind.OVERSOLD,
-                        AlarmKind.TIMER,
-                        AlarmKind.TIMERS_PAUSED,
-                        AlarmKind.PROJECTION)
-                    .map(kind -> new StuckWork.Alarm(kind, null, "detail"))
-                    .toList());
+        .add(() ->
+            Stream.of(
+                    AlarmKind.STORE_PEER_IGNORED,
+                    AlarmKind.LOST_COMMITS,
+                    AlarmKind.DUPLICATE_PEER,
+                    AlarmKind.SET_ASIDE,
+                    AlarmKind.OVERSOLD,
+                    AlarmKind.TIMER,
+                    AlarmKind.TIMERS_PAUSED,
+                    AlarmKind.PROJECTION)
+                .map(kind -> new StuckWork.Alarm(kind, null, "detail"))
+                .toList());
   }
 
   private static Field field(Object owner, String name) throws NoSuchFieldException {

@@ -33,7 +33,8 @@ import org.junit.jupiter.api.Test;
  */
 class MetricsPageTest {
   private static final Path PAGE = Path.of("../../docs/monitoring.md");
-  private static final Path SOURCES = Path.of("../services/src/main/java/dev/converge/node/metrics");
+  private static final Path SOURCES =
+      Path.of("../services/src/main/java/dev/converge/node/metrics");
   private static final Pattern ENTRY = Pattern.compile("`converge_\\w+`( \\([^)]*\\))?");
 
   @Test

@@ -259,12 +259,10 @@ record Callers(ConvergeNode node, URI uri, ConvergeClient client) {
             .join()
             .get(0)
             .problem()
-            .map(
-                problem ->
-                    problem.isOutcomeUnknown()
-                        ? new Report(
-                            Is.UNKNOWN, problem.idempotencyKey().orElseThrow(), "" + problem)
-                        : new Report(problem.stands() ? Is.DONE : Is.NOT_DONE, null, "" + problem))
+            .map(problem ->
+                problem.isOutcomeUnknown()
+                    ? new Report(Is.UNKNOWN, problem.idempotencyKey().orElseThrow(), "" + problem)
+                    : new Report(problem.stands() ? Is.DONE : Is.NOT_DONE, null, "" + problem))
             .orElse(whole);
   }
 

@@ -20,22 +20,21 @@ final class LossyProxy implements AutoCloseable {
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
   LossyProxy(URI node) throws IOException {
-    threads.execute(
-        () -> {
-          try {
-            while (true) {
-              Socket client = server.accept();
-              Socket upstream = new Socket(node.getHost(), node.getPort());
-              AtomicBoolean isWrite = new AtomicBoolean();
-              threads.execute(() -> copy(client, upstream, isWrite, true));
-              threads.execute(() -> copy(upstream, client, isWrite, false));
-            }
-          } catch (IOException e) {
-            if (!server.isClosed()) {
-              throw new UncheckedIOException(e);
-            }
-          }
-        });
+    threads.execute(() -> {
+      try {
+        while (true) {
+          Socket client = server.accept();
+          Socket upstream = new Socket(node.getHost(), node.getPort());
+          AtomicBoolean isWrite = new AtomicBoolean();
+          threads.execute(() -> copy(client, upstream, isWrite, true));
+          threads.execute(() -> copy(upstream, client, isWrite, false));
+        }
+      } catch (IOException e) {
+        if (!server.isClosed()) {
+          throw new UncheckedIOException(e);
+        }
+      }
+    });
   }
 
   URI uri() {

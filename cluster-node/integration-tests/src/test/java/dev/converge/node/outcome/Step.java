@@ -54,13 +54,12 @@ record Step(String name, Set<Is> usual, String level, Fault fault) {
     AutoCloseable injected =
         fault.inject(first.keySet().stream().map(name -> this + "-" + name).toList());
     try (injected) {
-      first.forEach(
-          (name, caller) ->
-              running.put(
-                  name,
-                  CompletableFuture.supplyAsync(
-                      () -> caller.write(payment.apply(name), null),
-                      task -> new Thread(task).start())));
+      first.forEach((name, caller) ->
+          running.put(
+              name,
+              CompletableFuture.supplyAsync(
+                  () -> caller.write(payment.apply(name), null),
+                  task -> new Thread(task).start())));
       CompletableFuture.allOf(running.values().toArray(CompletableFuture[]::new))
           .get(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
@@ -70,23 +69,21 @@ record Step(String name, Set<Is> usual, String level, Fault fault) {
         .as("of %s", reports)
         .hasSizeGreaterThan(reports.size() / 2);
     Map<String, Is> outcomes = new LinkedHashMap<>();
-    running.forEach(
-        (name, attempt) -> {
-          Report report = attempt.join();
-          if (report.is() == UNKNOWN) {
-            assertThat(report.key()).as("the key of %s in %s", name, report).isNotEmpty();
-            // The second retry finds the effect of the first, or of the original.
-            for (int i = 0; i < 2; i++) {
-              Waits.await("the retry of " + name + " is done")
-                  .untilAsserted(
-                      () ->
-                          assertThat(retry.get(name).write(payment.apply(name), report.key()))
-                              .extracting(Report::is)
-                              .isEqualTo(DONE));
-            }
-          }
-          outcomes.put(name, report.is() == NOT_DONE ? NOT_DONE : DONE);
-        });
+    running.forEach((name, attempt) -> {
+      Report report = attempt.join();
+      if (report.is() == UNKNOWN) {
+        assertThat(report.key()).as("the key of %s in %s", name, report).isNotEmpty();
+        // The second retry finds the effect of the first, or of the original.
+        for (int i = 0; i < 2; i++) {
+          Waits.await("the retry of " + name + " is done")
+              .untilAsserted(() ->
+                  assertThat(retry.get(name).write(payment.apply(name), report.key()))
+                      .extracting(Report::is)
+                      .isEqualTo(DONE));
+        }
+      }
+      outcomes.put(name, report.is() == NOT_DONE ? NOT_DONE : DONE);
+    });
     return outcomes;
   }
 
@@ -95,17 +92,15 @@ record Step(String name, Set<Is> usual, String level, Fault fault) {
    */
   void assertEffects(ConvergeNode node, Map<String, Is> outcomes) {
     RunOptions options = RunOptions.DEFAULT.withLimit(Waits.LIMIT).withLevel(WriteLevel.finality());
-    outcomes.forEach(
-        (caller, is) -> {
-          String id = this + "-" + caller;
-          for (String part :
-              caller.endsWith("batch") ? List.of(id, id + Callers.OTHER) : List.of(id)) {
-            var after = node.entities().get(type(), part).run(new Till.Pay(0), options);
-            assertThat(after.toCompletableFuture().join().state())
-                .as("%s, which is %s", part, is)
-                .isEqualTo(is == DONE ? 2 : 0);
-          }
-        });
+    outcomes.forEach((caller, is) -> {
+      String id = this + "-" + caller;
+      for (String part : caller.endsWith("batch") ? List.of(id, id + Callers.OTHER) : List.of(id)) {
+        var after = node.entities().get(type(), part).run(new Till.Pay(0), options);
+        assertThat(after.toCompletableFuture().join().state())
+            .as("%s, which is %s", part, is)
+            .isEqualTo(is == DONE ? 2 : 0);
+      }
+    });
   }
 
   static Fault throwsIn(String failing) {

@@ -82,7 +82,8 @@ class WriteOutcomesInRegionTest {
         CREATE FUNCTION public.fault() RETURNS trigger AS $$ BEGIN %s; RETURN NULL; END $$ LANGUAGE plpgsql;
         DO $$ BEGIN EXECUTE (
           SELECT format('CREATE TRIGGER fault BEFORE INSERT ON %%I.event_log EXECUTE FUNCTION public.fault()', schemaname)
-          FROM pg_tables WHERE tablename = 'event_log'); END $$"""
+          FROM pg_tables WHERE tablename = 'event_log'); END $$\
+        """
             .formatted(statement));
     return () -> TestPostgres.execute(url, "DROP FUNCTION public.fault CASCADE");
   }

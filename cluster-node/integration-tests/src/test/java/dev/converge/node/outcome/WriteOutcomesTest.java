@@ -10,7 +10,6 @@ import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.QueuedWrite;
 import dev.converge.engine.event.OriginId;
-import dev.converge.node.testing.LockedDatabases;
 import dev.converge.node.json.Json;
 import dev.converge.node.outcome.Callers.Caller;
 import dev.converge.node.outcome.Callers.Is;
@@ -20,6 +19,7 @@ import dev.converge.node.store.Consistency;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.QuorumNotReachedException;
 import dev.converge.node.store.StoreType;
+import dev.converge.node.testing.LockedDatabases;
 import dev.converge.node.testing.Requests;
 import dev.converge.node.testing.Waits;
 import dev.converge.node.testkit.ClusterTestKit;
@@ -77,10 +77,9 @@ class WriteOutcomesTest {
             .settings("converge.entities.ask-timeout = 2s")
             // An isolated node would restart for its return, and its callers would lose it.
             .settings("converge.replicas.suspend-after = off")
-            .configure(
-                node ->
-                    node.serve(new Till.Served(Till.PLAIN, true))
-                        .serve(new Till.Served(Till.LINEARIZABLE, true)))
+            .configure(node ->
+                node.serve(new Till.Served(Till.PLAIN, true))
+                    .serve(new Till.Served(Till.LINEARIZABLE, true)))
             .start();
     proxy = new LossyProxy(cluster.uri(1));
     client =
@@ -88,11 +87,9 @@ class WriteOutcomesTest {
     clientOfSecond = ConvergeClient.builder().nodes(List.of(cluster.uri(2))).build();
     // Linearizable commands and batches need cluster formats that only all nodes can switch on.
     Waits.await("a linearizable command is done")
-        .until(
-            () ->
-                Callers.local(till(1, Till.LINEARIZABLE, "first").run(new Till.Pay(2), PATIENT))
-                        .is()
-                    == DONE);
+        .until(() ->
+            Callers.local(till(1, Till.LINEARIZABLE, "first").run(new Till.Pay(2), PATIENT)).is()
+                == DONE);
   }
 
   @AfterAll
@@ -154,24 +151,17 @@ class WriteOutcomesTest {
     Map<String, Caller> callers = callers().ofStore();
     callers.put("embedded", embeddedStore());
     step.play(callers, callers)
-        .forEach(
-            (name, is) -> {
-              var value =
-                  cluster
-                      .node(2)
-                      .store()
-                      .get(
-                          Key.of(step + "-" + name, StoreType.GCOUNTER),
-                          Consistency.all(Waits.LIMIT));
-              assertThat(
-                      value
-                          .toCompletableFuture()
-                          .join()
-                          .map(it -> it.value().longValue())
-                          .orElse(0L))
-                  .as("%s, which is %s", name, is)
-                  .isEqualTo(is == DONE ? 1 : 0);
-            });
+        .forEach((name, is) -> {
+          var value =
+              cluster
+                  .node(2)
+                  .store()
+                  .get(Key.of(step + "-" + name, StoreType.GCOUNTER), Consistency.all(Waits.LIMIT));
+          assertThat(
+                  value.toCompletableFuture().join().map(it -> it.value().longValue()).orElse(0L))
+              .as("%s, which is %s", name, is)
+              .isEqualTo(is == DONE ? 1 : 0);
+        });
   }
 
   @Test
@@ -199,9 +189,8 @@ class WriteOutcomesTest {
     }
     Waits.await("the winner's retry").untilAsserted(() -> create.apply(2).expect(200));
     Waits.await("the loser's retry")
-        .untilAsserted(
-            () ->
-                assertThat(create.apply(1).expect(412).body().path("final").asBoolean()).isTrue());
+        .untilAsserted(() ->
+            assertThat(create.apply(1).expect(412).body().path("final").asBoolean()).isTrue());
   }
 
   /** The first attempt is in the tail of a suspended node, and returns after its retry. */
@@ -240,43 +229,38 @@ class WriteOutcomesTest {
           }
         }
       }
-      retries.forEach(
-          (each, options) -> {
-            Is is = Callers.local(each.at(own, 2).run(new Till.Pay(each.halves), options)).is();
-            // Only the return can tell whether several ordinary events were committed.
-            assertThat(is)
-                .as("%s", each)
-                .isEqualTo(each.type.isLinearizable() || each.halves == 1 ? DONE : UNKNOWN);
-          });
+      retries.forEach((each, options) -> {
+        Is is = Callers.local(each.at(own, 2).run(new Till.Pay(each.halves), options)).is();
+        // Only the return can tell whether several ordinary events were committed.
+        assertThat(is)
+            .as("%s", each)
+            .isEqualTo(each.type.isLinearizable() || each.halves == 1 ? DONE : UNKNOWN);
+      });
       own.heal();
-      retries.forEach(
-          (each, options) -> {
-            Waits.await("the retry is done")
-                .until(
-                    () ->
-                        Callers.local(each.at(own, 2).run(new Till.Pay(each.halves), options)).is()
-                            == DONE);
-          });
+      retries.forEach((each, options) -> {
+        Waits.await("the retry is done")
+            .until(() ->
+                Callers.local(each.at(own, 2).run(new Till.Pay(each.halves), options)).is()
+                    == DONE);
+      });
       Waits.await("node 1 has returned")
           .ignoreExceptions()
-          .until(
-              () ->
-                  own.node(1).isReady()
-                      && own.node(1)
-                          .entities()
-                          .get(Till.PLAIN, "last")
-                          .run(new Till.Pay(0), PATIENT.withLevel(WriteLevel.finality()))
-                          .toCompletableFuture()
-                          .join()
-                          .isFinal());
+          .until(() ->
+              own.node(1).isReady()
+                  && own.node(1)
+                      .entities()
+                      .get(Till.PLAIN, "last")
+                      .run(new Till.Pay(0), PATIENT.withLevel(WriteLevel.finality()))
+                      .toCompletableFuture()
+                      .join()
+                      .isFinal());
       own.awaitConverged();
       retries
           .keySet()
-          .forEach(
-              each ->
-                  assertThat(each.at(own, 3).get().toCompletableFuture().join().state())
-                      .as("%s", each)
-                      .isEqualTo(each.halves));
+          .forEach(each ->
+              assertThat(each.at(own, 3).get().toCompletableFuture().join().state())
+                  .as("%s", each)
+                  .isEqualTo(each.halves));
     }
   }
 
@@ -332,14 +316,13 @@ class WriteOutcomesTest {
                           ? Consistency.LOCAL
                           : Consistency.majority(timeout));
       return write
-          .handle(
-              (value, error) -> {
-                if (error != null && error.getCause() instanceof QuorumNotReachedException late) {
-                  pending.add(late);
-                  return new Report(late.isPending() ? UNKNOWN : DONE, "again", "" + late);
-                }
-                return new Report(error == null ? DONE : NOT_DONE, null, "" + error);
-              })
+          .handle((value, error) -> {
+            if (error != null && error.getCause() instanceof QuorumNotReachedException late) {
+              pending.add(late);
+              return new Report(late.isPending() ? UNKNOWN : DONE, "again", "" + late);
+            }
+            return new Report(error == null ? DONE : NOT_DONE, null, "" + error);
+          })
           .toCompletableFuture()
           .join();
     };

@@ -1,13 +1,12 @@
 package dev.converge.node.partition;
 
-import dev.converge.node.ConvergeNode;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.http.Described;
@@ -84,16 +83,15 @@ class PartitionedClusterTest {
 
   /** Waits until every partition of a node is active, and has exactly these members. */
   private static void awaitMembers(Peer node, String... members) {
-    eventually(
-        () -> {
-          JsonNode partitions = get(node, "/v1/replicas").path("partitions");
-          assertThat(partitions.size()).isEqualTo(COUNT);
-          for (JsonNode partition : partitions) {
-            assertThat(partition.path("phase").asText()).as("%s", partition).isEqualTo("active");
-            assertThat(partition.findValuesAsText("node")).containsExactly(members);
-            assertThat(partition.findValuesAsText("reachable")).containsOnly("true");
-          }
-        });
+    eventually(() -> {
+      JsonNode partitions = get(node, "/v1/replicas").path("partitions");
+      assertThat(partitions.size()).isEqualTo(COUNT);
+      for (JsonNode partition : partitions) {
+        assertThat(partition.path("phase").asText()).as("%s", partition).isEqualTo("active");
+        assertThat(partition.findValuesAsText("node")).containsExactly(members);
+        assertThat(partition.findValuesAsText("reachable")).containsOnly("true");
+      }
+    });
   }
 
   @Test
@@ -138,10 +136,9 @@ class PartitionedClusterTest {
     assertThatThrownBy(() -> start(Loopback.peer("e"), 2))
         .isInstanceOf(StartupException.class)
         .hasMessageContainingAll("e has count = 2", "has count = 4", "converge.partitions");
-    eventually(
-        () ->
-            assertThat(get(a, "/v1/status").path("alarms").toString())
-                .contains("layout-mismatch", "a has count = 4", "e has count = 2"));
+    eventually(() ->
+        assertThat(get(a, "/v1/status").path("alarms").toString())
+            .contains("layout-mismatch", "a has count = 4", "e has count = 2"));
     assertThat(get(a, "/v1/status").path("nodes").size()).isEqualTo(3);
     eventually(() -> assertThat(call(a, "/health/ready", "").statusCode()).isEqualTo(200));
   }
@@ -171,20 +168,16 @@ class PartitionedClusterTest {
     assertThat(get(a, "/v1/replicas").at("/partitions/0/open").toString()).isEqualTo("false");
     assertThat(get(a, "/v1/cluster").path("clusterId").asText())
         .isEqualTo(get(b, "/v1/cluster").path("clusterId").asText());
-    eventually(
-        () -> {
-          assertThat(get(a, "/health/ready").path("unavailablePartitions").toString())
-              .isEqualTo("[0]");
-          assertThat(get(a, "/v1/status").findValuesAsText("kind"))
-              .contains("partition-unavailable");
-        });
+    eventually(() -> {
+      assertThat(get(a, "/health/ready").path("unavailablePartitions").toString()).isEqualTo("[0]");
+      assertThat(get(a, "/v1/status").findValuesAsText("kind")).contains("partition-unavailable");
+    });
 
-    eventually(
-        () -> {
-          HttpResponse<String> partial = retire(a, "d");
-          assertThat(partial.statusCode()).as(partial.body()).isEqualTo(503);
-          assertThat(partial.body()).contains("3 of 4 partitions", "\"pendingPartitions\":[0]");
-        });
+    eventually(() -> {
+      HttpResponse<String> partial = retire(a, "d");
+      assertThat(partial.statusCode()).as(partial.body()).isEqualTo(503);
+      assertThat(partial.body()).contains("3 of 4 partitions", "\"pendingPartitions\":[0]");
+    });
     assertThat(retire(a, "d").statusCode()).as("it is not finished").isEqualTo(503);
     eventually(() -> assertThat(get(b, "/v1/cluster").toString()).contains("Leaving"));
 

@@ -1,16 +1,15 @@
 package dev.converge.node.region;
 
-import dev.converge.node.RuledNode;
-import dev.converge.node.access.RuledRegion;
-
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.event.ContentHash;
 import dev.converge.engine.event.EventFields;
-import dev.converge.replica.journal.JournalDatabase;
 import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.node.RuledNode;
+import dev.converge.node.access.RuledRegion;
+import dev.converge.replica.journal.JournalDatabase;
 import dev.converge.replica.wire.LogEntry;
 import java.nio.file.Path;
 import java.util.List;

@@ -95,12 +95,10 @@ class EncryptedRegionTest {
 
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        http.send(counter(us, 1).build(), HttpResponse.BodyHandlers.ofString())
-                            .body())
-                    .contains("\"value\":7"));
+        .untilAsserted(() ->
+            assertThat(
+                    http.send(counter(us, 1).build(), HttpResponse.BodyHandlers.ofString()).body())
+                .contains("\"value\":7"));
   }
 
   @Test

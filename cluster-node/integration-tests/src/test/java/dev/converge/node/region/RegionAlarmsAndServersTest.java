@@ -1,14 +1,13 @@
 package dev.converge.node.region;
 
-import dev.converge.node.testing.Alarms;
-
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.json.Json;
+import dev.converge.node.testing.Alarms;
 import dev.converge.node.testing.Alarms.Arm;
 import dev.converge.node.testing.Alarms.Mode;
-import dev.converge.node.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -55,11 +54,10 @@ class RegionAlarmsAndServersTest {
     String id = region.idAt(2, "stuck-");
     Alarms.run(region.node(1), id, new Arm(System.currentTimeMillis(), Mode.THROWS));
     await("the alarm")
-        .untilAsserted(
-            () ->
-                assertThat(Alarms.raised(status(1), "timer"))
-                    .extracting(it -> it.path("id").asText() + " on " + it.path("worker").asText())
-                    .containsExactly(id + " on eu-2"));
+        .untilAsserted(() ->
+            assertThat(Alarms.raised(status(1), "timer"))
+                .extracting(it -> it.path("id").asText() + " on " + it.path("worker").asText())
+                .containsExactly(id + " on eu-2"));
 
     Alarms.run(region.node(1), id, new Arm(0, Mode.RINGS));
     await("its end").until(() -> Alarms.raised(status(1), "timer").isEmpty());

@@ -34,14 +34,13 @@ public final class RegionCounters {
 
   static void awaitEverywhere(int value, TestRegion... regions) {
     for (TestRegion region : regions) {
-      eventually(
-          () -> {
-            for (int partition = 0; partition < region.layout().count(); partition++) {
-              assertThat(counter(region, partition).get().toCompletableFuture().join().state())
-                  .as("partition %d of %s", partition, region.name())
-                  .isEqualTo(value);
-            }
-          });
+      eventually(() -> {
+        for (int partition = 0; partition < region.layout().count(); partition++) {
+          assertThat(counter(region, partition).get().toCompletableFuture().join().state())
+              .as("partition %d of %s", partition, region.name())
+              .isEqualTo(value);
+        }
+      });
     }
   }
 

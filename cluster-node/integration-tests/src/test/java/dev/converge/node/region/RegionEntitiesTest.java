@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.converge.engine.event.OriginId;
+import dev.converge.entity.internal.builtin.Document;
 import dev.converge.node.ddata.DistributedData;
 import dev.converge.node.ddata.PNCounterMap;
 import dev.converge.node.ddata.PNCounterMapKey;
@@ -16,7 +17,6 @@ import dev.converge.node.ddata.Replicator.Get;
 import dev.converge.node.ddata.Replicator.GetSuccess;
 import dev.converge.node.ddata.Replicator.Update;
 import dev.converge.node.entity.ClaimType;
-import dev.converge.entity.internal.builtin.Document;
 import dev.converge.node.json.Json;
 import dev.converge.node.region.Tallies.Add;
 import dev.converge.node.region.Tallies.Command;
@@ -44,10 +44,10 @@ import dev.converge.pekko.WriteLevelNotReachedException;
 import dev.converge.pekko.batch.Batch;
 import dev.converge.pekko.batch.BatchRefusedException;
 import dev.converge.pekko.feed.FeedCursor;
-import dev.converge.replica.feed.rows.FeedScope;
 import dev.converge.pekko.javadsl.CommandFailed;
 import dev.converge.pekko.javadsl.ReplicatedEntityRef;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
+import dev.converge.replica.feed.rows.FeedScope;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -146,11 +146,10 @@ class RegionEntitiesTest {
         .node(1)
         .system()
         .systemActorOf(
-            Behaviors.<T>receiveMessage(
-                message -> {
-                  messages.add(message);
-                  return Behaviors.same();
-                }),
+            Behaviors.<T>receiveMessage(message -> {
+              messages.add(message);
+              return Behaviors.same();
+            }),
             name,
             Props.empty());
   }
@@ -533,11 +532,10 @@ class RegionEntitiesTest {
         .subscribe(
             Adapter.toClassic(collecting(failures, "failures-" + host)), CommandFailed.class);
     system.systemActorOf(
-        Behaviors.<Desk.Command>setup(
-            context -> {
-              context.getSelf().tell(Desk.Remind.INSTANCE);
-              return ReplicatedEventSourcing.behavior(Desk.TYPE, id);
-            }),
+        Behaviors.<Desk.Command>setup(context -> {
+          context.getSelf().tell(Desk.Remind.INSTANCE);
+          return ReplicatedEventSourcing.behavior(Desk.TYPE, id);
+        }),
         "desk-" + host,
         Props.empty());
     await().atMost(LIMIT).until(() -> !failures.isEmpty());

@@ -1,10 +1,5 @@
 package dev.converge.node.region;
 
-import dev.converge.node.http.StreamMessages;
-import dev.converge.node.testing.ListPages;
-import dev.converge.node.testing.LogCapture;
-import dev.converge.node.testing.Stock;
-
 import static dev.converge.node.RuledNode.LIMIT;
 import static dev.converge.node.RuledNode.OPERATOR;
 import static dev.converge.node.RuledNode.json;
@@ -15,12 +10,16 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigUtil;
 import dev.converge.client.ConvergeClient;
+import dev.converge.node.http.StreamMessages;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
 import dev.converge.node.security.jwt.Issuer;
 import dev.converge.node.store.internal.bucket.Buckets;
+import dev.converge.node.testing.ListPages;
+import dev.converge.node.testing.LogCapture;
+import dev.converge.node.testing.Stock;
 import dev.converge.pekko.SessionToken;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -206,14 +205,13 @@ class RegionOverHttpTest {
     int calls = 40;
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () -> {
-              long before = forwarded();
-              for (int i = 0; i < calls; i++) {
-                call.get().toCompletableFuture().join();
-              }
-              assertThat(forwarded() - before).isLessThan(calls / 2);
-            });
+        .untilAsserted(() -> {
+          long before = forwarded();
+          for (int i = 0; i < calls; i++) {
+            call.get().toCompletableFuture().join();
+          }
+          assertThat(forwarded() - before).isLessThan(calls / 2);
+        });
   }
 
   private static long forwarded() {

@@ -1,8 +1,5 @@
 package dev.converge.node.region;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.testing.LogCapture;
-
 import static dev.converge.node.region.RegionCounters.addEverywhere;
 import static dev.converge.node.region.RegionCounters.awaitEverywhere;
 import static dev.converge.node.region.RegionCounters.eventually;
@@ -10,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.typesafe.config.ConfigFactory;
+import dev.converge.entity.internal.builtin.CounterType;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
-import dev.converge.entity.internal.builtin.CounterType;
 import dev.converge.node.members.ClusterView;
 import dev.converge.node.members.ClusterView.MemberView;
+import dev.converge.node.testing.LogCapture;
 import dev.converge.node.testing.Loopback;
 import java.nio.file.Path;
 import java.util.List;
@@ -81,15 +80,14 @@ class RegionReplicationTest {
               .build();
       try (ConvergeNode plain = ConvergeNode.start(config, ConfigFactory.empty())) {
         for (ConvergeNode node : List.of(plain, eu.node(host), eu.node(idle))) {
-          eventually(
-              () -> {
-                ClusterView view = node.cluster();
-                assertThat(view.members())
-                    .extracting(MemberView::name, MemberView::status, MemberView::reachable)
-                    .containsExactly(tuple("eu", "Up", true), tuple("plain", "Up", true));
-                assertThat(view.clusterId()).isNotNull().isEqualTo(plain.cluster().clusterId());
-                assertThat(node.isReady()).isTrue();
-              });
+          eventually(() -> {
+            ClusterView view = node.cluster();
+            assertThat(view.members())
+                .extracting(MemberView::name, MemberView::status, MemberView::reachable)
+                .containsExactly(tuple("eu", "Up", true), tuple("plain", "Up", true));
+            assertThat(view.clusterId()).isNotNull().isEqualTo(plain.cluster().clusterId());
+            assertThat(node.isReady()).isTrue();
+          });
         }
 
         eu.stop(host);

@@ -88,13 +88,12 @@ class RegionTrafficTest {
     region.settings(
         "converge.remote.port = %s, pekko.remote.artery.bind.port = %s"
             .formatted(proxy.getLocalPort(), target));
-    inBackground(
-        () -> {
-          while (!proxy.isClosed()) {
-            Socket client = proxy.accept();
-            inBackground(() -> relay(client, target));
-          }
-        });
+    inBackground(() -> {
+      while (!proxy.isClosed()) {
+        Socket client = proxy.accept();
+        inBackground(() -> relay(client, target));
+      }
+    });
     return proxy.getLocalPort();
   }
 
@@ -124,14 +123,13 @@ class RegionTrafficTest {
 
   private static void inBackground(SocketTask task) {
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                task.run();
-              } catch (IOException ignored) {
-                // One end has closed its socket, which ends the task.
-              }
-            });
+        new Thread(() -> {
+          try {
+            task.run();
+          } catch (IOException ignored) {
+            // One end has closed its socket, which ends the task.
+          }
+        });
     thread.setDaemon(true);
     thread.start();
   }

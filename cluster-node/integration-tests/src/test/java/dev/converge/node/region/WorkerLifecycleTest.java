@@ -114,16 +114,15 @@ class WorkerLifecycleTest {
     await()
         .atMost(LIMIT)
         .ignoreExceptions()
-        .until(
-            () -> {
-              if (ended.isDone()) {
-                return true;
-              }
-              for (String key : keys) {
-                post(1, key, set);
-              }
-              return region.partitions(1).find(number).filter(it -> it != before).isPresent();
-            });
+        .until(() -> {
+          if (ended.isDone()) {
+            return true;
+          }
+          for (String key : keys) {
+            post(1, key, set);
+          }
+          return region.partitions(1).find(number).filter(it -> it != before).isPresent();
+        });
     assertThat(ended).isNotDone();
     region.awaitBalanced();
     for (String key : keys) {
@@ -151,11 +150,10 @@ class WorkerLifecycleTest {
 
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(region.partitions(1).region().orElseThrow().workers())
-                    .hasSize(2)
-                    .allSatisfy(it -> assertThat(it.facts().get("servers/1")).isNotEmpty()));
+        .untilAsserted(() ->
+            assertThat(region.partitions(1).region().orElseThrow().workers())
+                .hasSize(2)
+                .allSatisfy(it -> assertThat(it.facts().get("servers/1")).isNotEmpty()));
     TestPostgres.execute(
         region.databases().get(0), "DELETE FROM converge_leases WHERE owner = 'a move'");
     region.awaitBalanced();
@@ -175,11 +173,10 @@ class WorkerLifecycleTest {
         .partitions(2)
         .open()
         .get(0)
-        .onClose(
-            () -> {
-              closing.complete(null);
-              mayClose.join();
-            });
+        .onClose(() -> {
+          closing.complete(null);
+          mayClose.join();
+        });
 
     FutureTask<Void> stop = new FutureTask<>(() -> region.stop(2), null);
     try {

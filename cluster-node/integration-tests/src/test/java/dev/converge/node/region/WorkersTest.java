@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.replica.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.replica.Partition;
 import dev.converge.replica.remote.CallException;
 import dev.converge.replica.remote.Region;
 import dev.converge.replica.remote.Region.Delivery;
@@ -138,13 +138,12 @@ class WorkersTest {
 
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () -> {
-              Region.WorkerState other = at(1).workers().get(1);
-              assertThat(other.name()).isEqualTo("eu-2");
-              assertThat(other.partitions()).hasSize(2).contains(hostedBy(2));
-              assertThat(other.facts()).containsEntry("color", "green");
-            });
+        .untilAsserted(() -> {
+          Region.WorkerState other = at(1).workers().get(1);
+          assertThat(other.name()).isEqualTo("eu-2");
+          assertThat(other.partitions()).hasSize(2).contains(hostedBy(2));
+          assertThat(other.facts()).containsEntry("color", "green");
+        });
   }
 
   @Test
@@ -205,12 +204,11 @@ class WorkersTest {
       assertThat(region.partitions(2).find(partition)).isEmpty();
       assertThat(before.database().isConfirmed()).isFalse();
       assertThat(region.node(2).isReady()).isTrue();
-      assertThatThrownBy(
-              () ->
-                  at(1)
-                      .call(partition, "echo/1", new byte[0], Delivery.ONCE, Duration.ofMillis(300))
-                      .toCompletableFuture()
-                      .join())
+      assertThatThrownBy(() ->
+              at(1)
+                  .call(partition, "echo/1", new byte[0], Delivery.ONCE, Duration.ofMillis(300))
+                  .toCompletableFuture()
+                  .join())
           .hasCauseInstanceOf(PartitionUnavailableException.class);
 
       LeaseTable.release(connection, lease, "an operator");

@@ -1,9 +1,5 @@
 package dev.converge.node.security;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.RestartingNode;
-import dev.converge.node.testing.FirstStart;
-
 import static dev.converge.node.testing.Requests.HTTP;
 import static dev.converge.node.testing.Requests.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -11,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.converge.node.ConvergeNode;
+import dev.converge.node.RestartingNode;
 import dev.converge.node.cli.Main;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.TlsConfig;
@@ -18,6 +16,7 @@ import dev.converge.node.json.Json;
 import dev.converge.node.metrics.MonitoringFiles;
 import dev.converge.node.metrics.PrometheusText;
 import dev.converge.node.metrics.SyncMetrics;
+import dev.converge.node.testing.FirstStart;
 import dev.converge.node.testkit.internal.NodeGroup;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
@@ -107,12 +106,11 @@ class EncryptedNodesTest {
     assertThat(ask(client, 0, "/v1/entities/counter/" + key, command).statusCode()).isEqualTo(200);
     await()
         .atMost(LIMIT)
-        .until(
-            () ->
-                ask(client, 1, "/v1/data/" + key, "").body().contains("\"value\":1")
-                    && ask(client, 1, "/v1/entities/counter/" + key, "")
-                        .body()
-                        .contains("\"value\":1"));
+        .until(() ->
+            ask(client, 1, "/v1/data/" + key, "").body().contains("\"value\":1")
+                && ask(client, 1, "/v1/entities/counter/" + key, "")
+                    .body()
+                    .contains("\"value\":1"));
   }
 
   @Test
@@ -226,11 +224,10 @@ class EncryptedNodesTest {
       int node = i;
       await()
           .atMost(LIMIT)
-          .until(
-              () ->
-                  ask(client, node, "/v1/data/exchange", "")
-                      .body()
-                      .contains("\"value\":" + load.join()));
+          .until(() ->
+              ask(client, node, "/v1/data/exchange", "")
+                  .body()
+                  .contains("\"value\":" + load.join()));
     }
   }
 
@@ -300,22 +297,20 @@ class EncryptedNodesTest {
     Set<String> told = new TreeSet<>();
     devices
         .scrape()
-        .forEach(
-            family ->
-                told.add(
-                    family.getMetadata().getPrometheusName()
-                        + (family instanceof CounterSnapshot ? "_total" : "")));
+        .forEach(family ->
+            told.add(
+                family.getMetadata().getPrometheusName()
+                    + (family instanceof CounterSnapshot ? "_total" : "")));
     HttpClient client = client(CaCertificates.trusting(folder.resolve("ca.crt")));
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () -> {
-              PrometheusText.of(ask(client, 0, "/metrics", "").body())
-                  .samples()
-                  .keySet()
-                  .forEach(series -> told.add(series.replaceFirst("\\{.*", "")));
-              assertThat(told).containsAll(MonitoringFiles.metrics());
-            });
+        .untilAsserted(() -> {
+          PrometheusText.of(ask(client, 0, "/metrics", "").body())
+              .samples()
+              .keySet()
+              .forEach(series -> told.add(series.replaceFirst("\\{.*", "")));
+          assertThat(told).containsAll(MonitoringFiles.metrics());
+        });
   }
 
   @Test

@@ -81,11 +81,10 @@ class ErasedBytesTest {
         Path data = cluster.dataFolder(node);
         await("no bytes at " + cluster.name(node))
             .pollInterval(Duration.ofMillis(250))
-            .untilAsserted(
-                () -> {
-                  assertThat(filesWith(data, ERASED)).isEmpty();
-                  assertThat(filesWith(data, DELETED)).isEmpty();
-                });
+            .untilAsserted(() -> {
+              assertThat(filesWith(data, ERASED)).isEmpty();
+              assertThat(filesWith(data, DELETED)).isEmpty();
+            });
         assertThat(cluster.read(node, "note/kept").body().toString()).contains(KEPT);
         assertThat(filesWith(data, KEPT)).anyMatch(file -> file.toString().contains("store.db"));
       }

@@ -1,12 +1,10 @@
 package dev.converge.node.security;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.testing.FirstStart;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.TlsConfig;
@@ -14,6 +12,7 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.StoreType;
+import dev.converge.node.testing.FirstStart;
 import dev.converge.node.testing.Loopback;
 import dev.converge.node.testkit.internal.NodeGroup;
 import java.nio.file.Path;
@@ -45,9 +44,8 @@ class FromPlainToTlsTest {
   private static List<NodeConfig> configs(Path folder) {
     List<Peer> peers = new NodeGroup(2).peers();
     return peers.stream()
-        .map(
-            self ->
-                Loopback.config(self, folder.resolve("data-" + self.name())).peers(peers).build())
+        .map(self ->
+            Loopback.config(self, folder.resolve("data-" + self.name())).peers(peers).build())
         .toList();
   }
 

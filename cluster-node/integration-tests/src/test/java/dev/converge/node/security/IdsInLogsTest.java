@@ -1,11 +1,10 @@
 package dev.converge.node.security;
 
-import dev.converge.node.testing.LogCapture;
-
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.node.testing.LogCapture;
 import dev.converge.node.testing.NodeFixture;
 import dev.converge.replica.logging.Loggers;
 import java.nio.file.Path;

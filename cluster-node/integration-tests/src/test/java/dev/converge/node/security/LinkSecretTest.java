@@ -1,12 +1,10 @@
 package dev.converge.node.security;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.testing.LogCapture;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.NodeConfig;
@@ -14,6 +12,7 @@ import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.members.ClusterView.MemberView;
+import dev.converge.node.testing.LogCapture;
 import dev.converge.node.testing.Requests;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -124,12 +123,11 @@ class LinkSecretTest {
     await()
         .during(Duration.ofSeconds(5))
         .atMost(LIMIT)
-        .untilAsserted(
-            () -> {
-              assertThat(has(1, "second")).containsOnly(false);
-              assertThat(has(2, "first")).containsOnly(false);
-              assertThat(first.cluster().member("node-2").filter(MemberView::reachable)).isEmpty();
-            });
+        .untilAsserted(() -> {
+          assertThat(has(1, "second")).containsOnly(false);
+          assertThat(has(2, "first")).containsOnly(false);
+          assertThat(first.cluster().member("node-2").filter(MemberView::reachable)).isEmpty();
+        });
     assertThat(log.containing(refusal)).singleElement().asString().contains("previous-secret");
     assertThat(log.containing("secret-of-all")).isEmpty();
     HttpResponse<String> introduced =

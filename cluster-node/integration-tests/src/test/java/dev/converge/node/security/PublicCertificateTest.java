@@ -1,13 +1,12 @@
 package dev.converge.node.security;
 
-import dev.converge.node.ConvergeNode;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -147,10 +146,8 @@ class PublicCertificateTest {
     await()
         .atMost(LIMIT)
         .ignoreExceptions()
-        .untilAsserted(
-            () ->
-                assertThat(get("public.crt", "localhost", "/v1/status").statusCode())
-                    .isEqualTo(200));
+        .untilAsserted(() ->
+            assertThat(get("public.crt", "localhost", "/v1/status").statusCode()).isEqualTo(200));
     assertThat(NodeTls.of(config(0, "node-0").node().tls().orElseThrow()).state().certificate())
         .as("the one that expires first")
         .hasFileName("public.crt");
@@ -160,10 +157,9 @@ class PublicCertificateTest {
   void peersStillCallEachOtherOverHttp() {
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(get("ca.crt", "127.0.0.1", "/v1/nodes/node-1/status").statusCode())
-                    .isEqualTo(200));
+        .untilAsserted(() ->
+            assertThat(get("ca.crt", "127.0.0.1", "/v1/nodes/node-1/status").statusCode())
+                .isEqualTo(200));
   }
 
   @Test
@@ -182,11 +178,9 @@ class PublicCertificateTest {
 
     assertThat(List.copyOf(log.list))
         .extracting(ILoggingEvent::getFormattedMessage)
-        .anySatisfy(
-            line ->
-                assertThat(line)
-                    .contains(
-                        "own.crt lacks the extended key usage clientAuth", "http-certificate"));
+        .anySatisfy(line ->
+            assertThat(line)
+                .contains("own.crt lacks the extended key usage clientAuth", "http-certificate"));
   }
 
   @Test

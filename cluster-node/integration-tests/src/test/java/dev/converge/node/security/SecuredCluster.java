@@ -1,13 +1,12 @@
 package dev.converge.node.security;
 
-import dev.converge.node.ConvergeNode;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.JOSEException;
 import dev.converge.edge.client.EdgeConfig;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.LocalBroker;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
@@ -97,17 +96,17 @@ public final class SecuredCluster implements AutoCloseable {
     String text =
         Loopback.closed(peers.get(node), folder.resolve("node-" + node))
             + """
-              converge {
-                peers = [%s]
-                link.secret = %sall-the-nodes
-                edge { enrollers = [fleet, revoked, "jwt:factory"], mqtt.url = "%s" }
-                security {
-                  tokens-file = "DIR/tokens"
-                  jwt { issuer = "%s", audience = converge }
-                  tls { certificate = "DIR/NAME.crt", key = "DIR/NAME.key", authorities = "DIR/ca.crt" }
-                }
+            converge {
+              peers = [%s]
+              link.secret = %sall-the-nodes
+              edge { enrollers = [fleet, revoked, "jwt:factory"], mqtt.url = "%s" }
+              security {
+                tokens-file = "DIR/tokens"
+                jwt { issuer = "%s", audience = converge }
+                tls { certificate = "DIR/NAME.crt", key = "DIR/NAME.key", authorities = "DIR/ca.crt" }
               }
-              """
+            }
+            """
                 .formatted(
                     count == 1 ? "" : Loopback.entry(peers.get(1 - node)),
                     SECRET,
@@ -172,8 +171,8 @@ public final class SecuredCluster implements AutoCloseable {
     return request.build();
   }
 
-  public HttpResponse<String> ask(int node, String token, String path, String body, String... headers)
-      throws Exception {
+  public HttpResponse<String> ask(
+      int node, String token, String path, String body, String... headers) throws Exception {
     return http.send(request(node, token, path, body, headers), BodyHandlers.ofString());
   }
 

@@ -1,8 +1,5 @@
 package dev.converge.node.security;
 
-import dev.converge.node.RestartingNode;
-import dev.converge.node.testing.LogCapture;
-
 import static dev.converge.node.security.SecuredCluster.LIMIT;
 import static dev.converge.node.security.SecuredCluster.OPERATOR;
 import static dev.converge.node.security.SecuredCluster.SECRET;
@@ -14,8 +11,10 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Level;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
+import dev.converge.node.RestartingNode;
 import dev.converge.node.cli.Main;
 import dev.converge.node.security.access.TokensFile;
+import dev.converge.node.testing.LogCapture;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.net.Socket;
@@ -53,11 +52,10 @@ class TokensInLogsTest {
 
   @BeforeEach
   void raiseLevels() {
-    VERBOSE.forEach(
-        (name, level) -> {
-          levels.put(name, LogCapture.logger(name).getLevel());
-          LogCapture.logger(name).setLevel(level);
-        });
+    VERBOSE.forEach((name, level) -> {
+      levels.put(name, LogCapture.logger(name).getLevel());
+      LogCapture.logger(name).setLevel(level);
+    });
   }
 
   @AfterEach

@@ -39,7 +39,8 @@ class PartitionMoveTest {
       """
       SELECT concat_ws(' ', table_name, column_name, data_type, character_maximum_length,
         collation_name, column_default, is_nullable) FROM information_schema.columns
-      WHERE table_schema = '%s' AND table_name !~ 'converge_(leases|placement)' ORDER BY 1""";
+      WHERE table_schema = '%s' AND table_name !~ 'converge_(leases|placement)' ORDER BY 1\
+      """;
 
   @TempDir Path directory;
 
@@ -83,15 +84,14 @@ class PartitionMoveTest {
   }
 
   private void interruptAfter(Step last) {
-    assertThatThrownBy(
-            () ->
-                move.to(
-                    target,
-                    step -> {
-                      if (step == last) {
-                        throw new CancellationException();
-                      }
-                    }))
+    assertThatThrownBy(() ->
+            move.to(
+                target,
+                step -> {
+                  if (step == last) {
+                    throw new CancellationException();
+                  }
+                }))
         .isInstanceOf(CancellationException.class);
   }
 

@@ -1,9 +1,5 @@
 package dev.converge.node.store;
 
-import dev.converge.node.store.internal.ReplicatedStore;
-import dev.converge.node.store.internal.StoreDatabase;
-import dev.converge.node.store.internal.StoreLimits;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,6 +10,9 @@ import dev.converge.node.ConvergeNode;
 import dev.converge.node.extension.Converge;
 import dev.converge.node.json.Json;
 import dev.converge.node.region.TestRegion;
+import dev.converge.node.store.internal.ReplicatedStore;
+import dev.converge.node.store.internal.StoreDatabase;
+import dev.converge.node.store.internal.StoreLimits;
 import dev.converge.node.store.internal.region.RegionStore;
 import dev.converge.pekko.NodeClock;
 import dev.converge.replica.journal.DatabaseAddress;

@@ -1,11 +1,10 @@
 package dev.converge.node.store;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.converge.node.store.internal.ReplicatedStore;
 import dev.converge.node.store.internal.StoreDatabase;
 import dev.converge.node.store.internal.StoreLimits;
-
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import dev.converge.pekko.NodeClock;
 import java.nio.file.Path;
 import java.time.Duration;

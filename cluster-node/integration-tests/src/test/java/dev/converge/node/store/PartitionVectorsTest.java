@@ -18,13 +18,12 @@ class PartitionVectorsTest {
   void theNodePlacesEntitiesAndKeysWhereTheClientExpectsThem() throws IOException {
     assertThat(Files.readAllLines(VECTORS).stream().filter(line -> !line.startsWith("#")))
         .isNotEmpty()
-        .allSatisfy(
-            line -> {
-              String[] it = line.split(" ");
-              var layout = new PartitionLayout(Integer.parseInt(it[0]), Integer.parseInt(it[1]));
-              assertThat(layout.partitionOf(it[2])).isEqualTo(Integer.parseInt(it[3]));
-              assertThat(Buckets.partitionOf(Buckets.of(it[2]), layout.count()))
-                  .isEqualTo(Integer.parseInt(it[4]));
-            });
+        .allSatisfy(line -> {
+          String[] it = line.split(" ");
+          var layout = new PartitionLayout(Integer.parseInt(it[0]), Integer.parseInt(it[1]));
+          assertThat(layout.partitionOf(it[2])).isEqualTo(Integer.parseInt(it[3]));
+          assertThat(Buckets.partitionOf(Buckets.of(it[2]), layout.count()))
+              .isEqualTo(Integer.parseInt(it[4]));
+        });
   }
 }

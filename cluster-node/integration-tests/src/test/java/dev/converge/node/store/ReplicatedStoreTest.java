@@ -71,11 +71,10 @@ class ReplicatedStoreTest {
     await()
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(10))
-        .untilAsserted(
-            () ->
-                assertThat(nodes)
-                    .extracting(n -> count(n, key, Consistency.LOCAL))
-                    .containsOnly(Optional.of(BigInteger.valueOf(expected))));
+        .untilAsserted(() ->
+            assertThat(nodes)
+                .extracting(n -> count(n, key, Consistency.LOCAL))
+                .containsOnly(Optional.of(BigInteger.valueOf(expected))));
   }
 
   @Test
@@ -195,11 +194,10 @@ class ReplicatedStoreTest {
     awaitCount("sum", 3);
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(nodes)
-                    .extracting(n -> n.store.keys("clash", "", 1).get(0).types())
-                    .containsOnly(List.of("pncounter", "orset")));
+        .untilAsserted(() ->
+            assertThat(nodes)
+                .extracting(n -> n.store.keys("clash", "", 1).get(0).types())
+                .containsOnly(List.of("pncounter", "orset")));
     b.store.delete("clash", ALL).toCompletableFuture().join();
     assertThat(a.store.keys("clash", "", 1)).isEmpty();
   }
@@ -264,9 +262,8 @@ class ReplicatedStoreTest {
       Node reads = nodes.get((i + 1) % 3);
       Optional<Entry> found = reads.store.find("mine", session, limit).toCompletableFuture().join();
       assertThat(found.flatMap(entry -> entry.get(StoreType.PNCOUNTER)))
-          .hasValueSatisfying(
-              value ->
-                  assertThat(value.value().intValueExact()).as("of this session").isPositive());
+          .hasValueSatisfying(value ->
+              assertThat(value.value().intValueExact()).as("of this session").isPositive());
       assertThat(found.orElseThrow().get(StoreType.PNCOUNTER).orElseThrow().value())
           .isEqualTo(BigInteger.valueOf(i + 1));
       session = session.replacedBy(reads.store.seen("mine"));
@@ -282,14 +279,13 @@ class ReplicatedStoreTest {
 
     increment(one, "mine", 1, Consistency.LOCAL);
     StoreSession lost = StoreSession.of("mine", "n9");
-    assertThatThrownBy(
-            () ->
-                nodes
-                    .get(1)
-                    .store
-                    .find("mine", lost, Duration.ofMillis(300))
-                    .toCompletableFuture()
-                    .join())
+    assertThatThrownBy(() ->
+            nodes
+                .get(1)
+                .store
+                .find("mine", lost, Duration.ofMillis(300))
+                .toCompletableFuture()
+                .join())
         .hasCauseInstanceOf(QuorumNotReachedException.class);
   }
 }

@@ -1,10 +1,5 @@
 package dev.converge.node.store;
 
-import dev.converge.node.store.internal.ReplicatedStore;
-import dev.converge.node.store.internal.StoreDatabase;
-import dev.converge.node.store.internal.StoreDatabaseException;
-import dev.converge.node.store.internal.StoreLimits;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,6 +7,10 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.converge.crdt.CausalPNCounter;
 import dev.converge.crdt.ORSet;
+import dev.converge.node.store.internal.ReplicatedStore;
+import dev.converge.node.store.internal.StoreDatabase;
+import dev.converge.node.store.internal.StoreDatabaseException;
+import dev.converge.node.store.internal.StoreLimits;
 import dev.converge.pekko.NodeClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -232,10 +231,9 @@ class StoreDatabaseTest {
     increment(empty.store, "k").join();
     await()
         .atMost(LIMIT)
-        .until(
-            () ->
-                count(again.store, "k").equals(count(empty.store, "k"))
-                    && count(again.store, "k").orElse(0L) > 50);
+        .until(() ->
+            count(again.store, "k").equals(count(empty.store, "k"))
+                && count(again.store, "k").orElse(0L) > 50);
     again.close();
     empty.close();
     again.store.close();

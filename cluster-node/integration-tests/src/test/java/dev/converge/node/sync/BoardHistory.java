@@ -1,7 +1,5 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.RuledNode;
-
 import static dev.converge.node.sync.TestDevice.DELETE;
 import static dev.converge.node.sync.TestDevice.json;
 import static dev.converge.node.sync.TestDevice.patch;
@@ -12,11 +10,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.node.RuledNode;
+import dev.converge.node.json.Json;
 import dev.converge.node.sync.BoardModel.Doc;
 import dev.converge.node.sync.BoardModel.Name;
 import dev.converge.node.sync.TestDevice.Verdict;
 import dev.converge.node.sync.TestDevices.Language;
-import dev.converge.node.json.Json;
 import dev.converge.node.testing.SentStates;
 import dev.converge.node.testing.SentStates.Membership;
 import java.net.http.HttpResponse;
@@ -157,10 +156,9 @@ final class BoardHistory implements AutoCloseable {
   private String pick(User user, String type, List<String> ids) {
     List<String> near =
         ids.stream()
-            .filter(
-                id ->
-                    model.mayRead(user.id(), new Name(type, id))
-                        || user.unsent().stream().anyMatch(it -> it.name().id().equals(id)))
+            .filter(id ->
+                model.mayRead(user.id(), new Name(type, id))
+                    || user.unsent().stream().anyMatch(it -> it.name().id().equals(id)))
             .toList();
     return any(near.isEmpty() || random.nextInt(8) == 0 ? ids : near);
   }
@@ -310,10 +308,9 @@ final class BoardHistory implements AutoCloseable {
           write.is("replace")
               || model.live(write.name()) != null
               || refused.stream()
-                  .noneMatch(
-                      it ->
-                          it.is("replace")
-                              && it.command().at("/fields/life").asText().equals(write.life())),
+                  .noneMatch(it ->
+                      it.is("replace")
+                          && it.command().at("/fields/life").asText().equals(write.life())),
           "a write that builds on a refused creation stored a fragment");
       model.docs.put(write.name(), next);
     } else if (isPermitted) {
@@ -362,11 +359,10 @@ final class BoardHistory implements AutoCloseable {
       assertThat(contents(name, state)).as("%s at the node", name).isEqualTo(expected(name));
       for (JsonNode file : state.at("/fields/files")) {
         String url = path + "/files/" + hashOf(file);
-        eventually(
-            () -> {
-              HttpResponse<String> response = node.send(RuledNode.OPERATOR, "GET", url, "");
-              assertThat(response.statusCode()).as("the content of %s", url).isEqualTo(200);
-            });
+        eventually(() -> {
+          HttpResponse<String> response = node.send(RuledNode.OPERATOR, "GET", url, "");
+          assertThat(response.statusCode()).as("the content of %s", url).isEqualTo(200);
+        });
       }
     }
   }

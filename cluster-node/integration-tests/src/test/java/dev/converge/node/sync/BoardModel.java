@@ -76,17 +76,16 @@ final class BoardModel {
   /** Returns the groups that documents grant to a user. */
   Set<String> groups(String user) {
     Set<String> groups = new HashSet<>();
-    docs.forEach(
-        (name, doc) -> {
-          if (doc.isDeleted()) {
-            return;
-          }
-          if (name.type().equals("board") && doc.get("owner").equals(user)) {
-            List.of("view", "edit", "own").forEach(it -> groups.add(it + ":" + name.id()));
-          } else if (name.type().equals("seat") && doc.get("user").equals(user)) {
-            List.of("view", doc.get("role")).forEach(it -> groups.add(it + ":" + doc.get("board")));
-          }
-        });
+    docs.forEach((name, doc) -> {
+      if (doc.isDeleted()) {
+        return;
+      }
+      if (name.type().equals("board") && doc.get("owner").equals(user)) {
+        List.of("view", "edit", "own").forEach(it -> groups.add(it + ":" + name.id()));
+      } else if (name.type().equals("seat") && doc.get("user").equals(user)) {
+        List.of("view", doc.get("role")).forEach(it -> groups.add(it + ":" + doc.get("board")));
+      }
+    });
     return groups;
   }
 

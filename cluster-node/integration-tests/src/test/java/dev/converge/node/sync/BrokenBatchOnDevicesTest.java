@@ -1,14 +1,13 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.RuledNode;
-
 import static dev.converge.node.sync.TestDevice.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.converge.engine.fold.EventContext;
-import dev.converge.node.sync.TestDevices.Language;
+import dev.converge.node.RuledNode;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.sync.TestDevices.Language;
 import dev.converge.node.testing.NodeFixture;
 import dev.converge.node.testing.Requests.Response;
 import dev.converge.pekko.Effect;
@@ -83,14 +82,13 @@ class BrokenBatchOnDevicesTest {
     await()
         .pollInSameThread()
         .atMost(RuledNode.LIMIT)
-        .untilAsserted(
-            () -> {
-              device.trySync();
-              assertThat(
-                      Stream.of("a", "b", "x", "y")
-                          .map(id -> device.view("account", bank + id).path("amount").asInt()))
-                  .containsExactly(expected);
-            });
+        .untilAsserted(() -> {
+          device.trySync();
+          assertThat(
+                  Stream.of("a", "b", "x", "y")
+                      .map(id -> device.view("account", bank + id).path("amount").asInt()))
+              .containsExactly(expected);
+        });
   }
 
   @ParameterizedTest

@@ -1,13 +1,11 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.console.Browser;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.AccessConfig.WithoutToken;
 import dev.converge.node.config.DatabaseConfig;
@@ -16,6 +14,7 @@ import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.node.console.Browser;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.TestClock;
 import dev.converge.node.security.access.Principal;

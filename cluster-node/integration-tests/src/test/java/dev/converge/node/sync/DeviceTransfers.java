@@ -41,15 +41,11 @@ public final class DeviceTransfers {
         EdgeClient two = watched(second);
         EdgeClient three = watched(reader)) {
       List<EdgeClient> all = List.of(one, two, three);
-      one.batch(
-          b ->
-              IntStream.range(0, ACCOUNTS)
-                  .forEach(i -> b.document(TYPE, prefix + i).patch(Map.of("balance", 0))));
-      all.forEach(
-          device ->
-              await()
-                  .atMost(LIMIT)
-                  .until(() -> device.isLoaded() && rows(device).size() == ACCOUNTS));
+      one.batch(b ->
+          IntStream.range(0, ACCOUNTS)
+              .forEach(i -> b.document(TYPE, prefix + i).patch(Map.of("balance", 0))));
+      all.forEach(device ->
+          await().atMost(LIMIT).until(() -> device.isLoaded() && rows(device).size() == ACCOUNTS));
       Random random = new Random(1);
       two.pause();
       for (int i = 0; i < EACH; i++) {
@@ -76,10 +72,9 @@ public final class DeviceTransfers {
       for (EdgeClient device : all) {
         await()
             .atMost(LIMIT)
-            .untilAsserted(
-                () ->
-                    assertThat(balances(device))
-                        .containsExactlyElementsOf(IntStream.of(expected).boxed().toList()));
+            .untilAsserted(() ->
+                assertThat(balances(device))
+                    .containsExactlyElementsOf(IntStream.of(expected).boxed().toList()));
         assertThat(device.queue().refused()).isEmpty();
       }
     }
@@ -94,11 +89,10 @@ public final class DeviceTransfers {
     int amount = 1 + random.nextInt(1_000);
     expected[from] -= amount;
     expected[to] += amount;
-    return device.batch(
-        b -> {
-          b.document(TYPE, prefix + from).priority(Priority.CRITICAL).increment("balance", -amount);
-          b.document(TYPE, prefix + to).increment("balance", amount);
-        });
+    return device.batch(b -> {
+      b.document(TYPE, prefix + from).priority(Priority.CRITICAL).increment("balance", -amount);
+      b.document(TYPE, prefix + to).increment("balance", amount);
+    });
   }
 
   private EdgeClient watched(EdgeConfig config) {

@@ -1,7 +1,5 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.RuledNode;
-
 import static dev.converge.node.RuledNode.OPERATOR;
 import static dev.converge.node.sync.TestDevice.DELETE;
 import static dev.converge.node.sync.TestDevice.json;
@@ -13,6 +11,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.Coalescer;
 import dev.converge.edge.client.WritePolicy;
 import dev.converge.edge.client.core.Priority;
+import dev.converge.node.RuledNode;
 import dev.converge.node.sync.TestDevices.Language;
 import dev.converge.node.sync.UnloadedWrites.Cell;
 import dev.converge.node.testing.SoundFastPaths;
@@ -132,26 +131,23 @@ class DeviceWritesTest {
       }
       device.sync();
       device.pause();
-      writes.forEach(
-          (cell, numbers) -> {
-            if (cell.mayBeRefused()
-                && device.verdict(numbers.get(numbers.size() - 1)).isRefused()) {
-              numbers.stream()
-                  .filter(it -> device.verdict(it).rule().matches("not-loaded|needs"))
-                  .forEach(device::retry);
-            }
-          });
+      writes.forEach((cell, numbers) -> {
+        if (cell.mayBeRefused() && device.verdict(numbers.get(numbers.size() - 1)).isRefused()) {
+          numbers.stream()
+              .filter(it -> device.verdict(it).rule().matches("not-loaded|needs"))
+              .forEach(device::retry);
+        }
+      });
       device.sync();
 
       List<String> wrong = new ArrayList<>();
-      writes.forEach(
-          (cell, numbers) -> {
-            List<String> verdicts = verdicts(device, numbers);
-            JsonNode state = json(device.view(cell.type(), cell.id()).toString());
-            if (!cell.isRight(verdicts, state)) {
-              wrong.add(cell.type() + " " + cell.id() + " " + verdicts + " " + state + "\n");
-            }
-          });
+      writes.forEach((cell, numbers) -> {
+        List<String> verdicts = verdicts(device, numbers);
+        JsonNode state = json(device.view(cell.type(), cell.id()).toString());
+        if (!cell.isRight(verdicts, state)) {
+          wrong.add(cell.type() + " " + cell.id() + " " + verdicts + " " + state + "\n");
+        }
+      });
       assertThat(wrong).as("%d of %d", wrong.size(), cells.size()).isEmpty();
     }
   }

@@ -1,9 +1,5 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.RuledNode;
-import dev.converge.node.access.RuledDevice;
-import dev.converge.node.access.RuledRegion;
-
 import static dev.converge.node.RuledNode.LIMIT;
 import static dev.converge.node.RuledNode.OPERATOR;
 import static dev.converge.node.access.RuledRegion.received;
@@ -16,6 +12,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.node.RuledNode;
+import dev.converge.node.access.RuledDevice;
+import dev.converge.node.access.RuledRegion;
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.cli.local.LocalBroker;
 import dev.converge.node.config.ConfigLoader;
@@ -56,10 +55,9 @@ class DevicesAcrossRegionsTest {
         await()
             .atMost(LIMIT)
             .pollInSameThread()
-            .until(
-                () ->
-                    Stream.of(paris.ask(here), boston.ask(here))
-                        .allMatch(room -> ((Frame.Peers) room).peers().size() == 1));
+            .until(() ->
+                Stream.of(paris.ask(here), boston.ask(here))
+                    .allMatch(room -> ((Frame.Peers) room).peers().size() == 1));
       }
       JsonNode fromUs = RuledNode.json(us.send(1, OPERATOR, "GET", "/v1/devices", ""));
       assertThat(fromUs.path("devices").findValuesAsText("node")).containsExactly("us-1", "eu-2");

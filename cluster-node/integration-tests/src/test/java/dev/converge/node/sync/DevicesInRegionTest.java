@@ -1,11 +1,5 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.RuledNode;
-import dev.converge.node.access.RuledDevice;
-import dev.converge.node.access.RuledRegion;
-import dev.converge.node.access.SharingTest;
-import dev.converge.node.http.StreamMessages;
-
 import static dev.converge.node.RuledNode.LIMIT;
 import static dev.converge.node.RuledNode.OPERATOR;
 import static dev.converge.node.access.RuledRegion.received;
@@ -15,10 +9,15 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.EdgeClient;
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.internal.WriteItem;
+import dev.converge.node.RuledNode;
+import dev.converge.node.access.RuledDevice;
+import dev.converge.node.access.RuledRegion;
+import dev.converge.node.access.SharingTest;
+import dev.converge.node.http.StreamMessages;
 import dev.converge.node.json.Json;
 import dev.converge.node.region.LeaseTable;
 import java.net.http.HttpResponse;

@@ -1,10 +1,5 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.RuledNode;
-import dev.converge.node.Suspensions;
-import dev.converge.node.access.RuledDevice;
-import dev.converge.node.access.RuledRegion;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,6 +7,10 @@ import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.Verdict.Is;
 import dev.converge.edge.protocol.internal.WriteItem;
+import dev.converge.node.RuledNode;
+import dev.converge.node.Suspensions;
+import dev.converge.node.access.RuledDevice;
+import dev.converge.node.access.RuledRegion;
 import dev.converge.node.region.TestRegion;
 import dev.converge.pekko.SessionToken;
 import java.nio.file.Path;

@@ -1,7 +1,5 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.ConvergeNode;
-
 import static dev.converge.node.sync.SyncSocketClient.hello;
 import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -11,13 +9,14 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.Compression;
 import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.FrameCodec;
-import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.WriteItem;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.AccessConfig.WithoutToken;
 import dev.converge.node.config.EdgeConfig;

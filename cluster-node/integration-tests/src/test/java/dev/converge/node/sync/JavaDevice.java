@@ -1,7 +1,5 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.RuledNode;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
@@ -15,6 +13,7 @@ import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
+import dev.converge.node.RuledNode;
 import dev.converge.node.json.Json;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,12 +40,11 @@ final class JavaDevice implements TestDevice {
   private void open() {
     client = EdgeClient.open(config);
     client.pause();
-    client.listen(
-        news -> {
-          if (news instanceof News.Moved moved) {
-            note(moved.write());
-          }
-        });
+    client.listen(news -> {
+      if (news instanceof News.Moved moved) {
+        note(moved.write());
+      }
+    });
   }
 
   private void note(Queued write) {

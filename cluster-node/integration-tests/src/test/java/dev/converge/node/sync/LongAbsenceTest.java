@@ -1,7 +1,5 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.ConvergeNode;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,9 +12,10 @@ import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.engine.internal.frontier.Retention;
+import dev.converge.entity.internal.builtin.CounterType;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
-import dev.converge.entity.internal.builtin.CounterType;
 import dev.converge.node.json.Json;
 import dev.converge.node.recording.LiveRecording;
 import dev.converge.node.testkit.internal.NodeGroup;
@@ -92,13 +91,12 @@ class LongAbsenceTest {
   private static void awaitConfirmed(EdgeClient phone, String id, int value) {
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () -> {
-              assertThat(phone.entities()).contains(new EntityName("counter", id));
-              var view = phone.entity("counter", id).view();
-              assertThat(view.value().path("value").asInt()).isEqualTo(value);
-              assertThat(view.pending()).isZero();
-            });
+        .untilAsserted(() -> {
+          assertThat(phone.entities()).contains(new EntityName("counter", id));
+          var view = phone.entity("counter", id).view();
+          assertThat(view.value().path("value").asInt()).isEqualTo(value);
+          assertThat(view.pending()).isZero();
+        });
   }
 
   @Test

@@ -1,7 +1,5 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.ConvergeNode;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +12,7 @@ import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.EdgeDocument;
 import dev.converge.edge.client.crypto.AesGcm;
 import dev.converge.edge.client.crypto.Keyring;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.NodeConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;

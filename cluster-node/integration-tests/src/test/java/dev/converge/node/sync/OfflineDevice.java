@@ -1,12 +1,11 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.console.Browser;
-
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.errorprone.annotations.FormatMethod;
 import dev.converge.edge.client.EdgeClient;
+import dev.converge.node.console.Browser;
 import dev.converge.node.json.Json;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.TestClock;

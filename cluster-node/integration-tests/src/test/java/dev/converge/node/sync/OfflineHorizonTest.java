@@ -1,13 +1,12 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.console.Browser;
-
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.config.DatabaseConfig;
+import dev.converge.node.console.Browser;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
@@ -278,14 +277,13 @@ class OfflineHorizonTest {
 
   private static void awaitValue(OfflineDevice device, String type, String path, String expected) {
     await(type + " of " + device.name())
-        .untilAsserted(
-            () -> {
-              JsonNode value = device.synced(type);
-              if (value == null) {
-                cluster.passBatchDeadline();
-              }
-              assertThat(value == null ? "pending" : value.at(path).asText()).isEqualTo(expected);
-            });
+        .untilAsserted(() -> {
+          JsonNode value = device.synced(type);
+          if (value == null) {
+            cluster.passBatchDeadline();
+          }
+          assertThat(value == null ? "pending" : value.at(path).asText()).isEqualTo(expected);
+        });
     assertThat(state(type + "/" + device.name(), path)).isEqualTo(expected);
   }
 

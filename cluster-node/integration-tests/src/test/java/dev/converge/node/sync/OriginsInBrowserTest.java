@@ -1,17 +1,16 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.console.Browser;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.config.internal.HttpAccess;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.config.internal.HttpAccess;
+import dev.converge.node.console.Browser;
 import dev.converge.node.testing.Loopback;
 import java.io.IOException;
 import java.net.InetAddress;

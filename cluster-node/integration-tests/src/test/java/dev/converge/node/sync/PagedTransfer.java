@@ -1,14 +1,13 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.access.RuledDevice;
-
 import static dev.converge.node.access.RuledDevice.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.node.access.RuledDevice;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

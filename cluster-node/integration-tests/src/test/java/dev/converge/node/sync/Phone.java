@@ -4,14 +4,14 @@ import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteName;
 import dev.converge.edge.protocol.internal.Checksum;
 import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.Limits;
-import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.WriteItem;
-import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.json.Json;
 import dev.converge.node.testing.Requests;

@@ -1,10 +1,9 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.ConvergeNode;
-
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.NodeConfig;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,11 +1,10 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.ConvergeNode;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.NodeConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;

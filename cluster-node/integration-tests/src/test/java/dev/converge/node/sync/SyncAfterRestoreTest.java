@@ -1,21 +1,20 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.ConvergeNode;
-
 import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.WriteItem;
+import dev.converge.entity.internal.builtin.CounterType;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
-import dev.converge.entity.internal.builtin.CounterType;
 import dev.converge.node.features.OfflineRestore;
 import dev.converge.node.testing.Requests;
 import dev.converge.node.testkit.internal.NodeGroup;

@@ -1,13 +1,12 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.access.RuledDevice;
-
 import static dev.converge.node.security.SecuredCluster.LIMIT;
 import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.converge.node.ConvergeNode;
+import dev.converge.node.access.RuledDevice;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -34,11 +33,11 @@ class SyncAfterRulesChangeTest {
     String settings =
         Loopback.closed(self, folder.resolve("data"))
             + """
-              converge {
-                security.jwt { issuer = "%s", audience = converge, user-types = [job] }
-                documents.job.resolver = field-merge
-              }
-              """
+            converge {
+              security.jwt { issuer = "%s", audience = converge, user-types = [job] }
+              documents.job.resolver = field-merge
+            }
+            """
                 .formatted(issuer.url());
     LoadedConfig config =
         ConfigLoader.load(Files.writeString(folder.resolve("node.conf"), settings + rules));

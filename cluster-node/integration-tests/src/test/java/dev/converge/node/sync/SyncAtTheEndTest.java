@@ -1,12 +1,11 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.ConvergeNode;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.Filter;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.metrics.PrometheusText;
 import dev.converge.node.testkit.internal.NodeGroup;
@@ -29,14 +28,13 @@ class SyncAtTheEndTest {
     Phone phone = new Phone("waits", Filter.of("cart", "c"));
     String from = phone.changes(at, null, 0).from();
     CompletableFuture<Frame.Changes> answer =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try {
-                return phone.changes(at, from, 60_000);
-              } catch (Exception e) {
-                throw new IllegalStateException(e);
-              }
-            });
+        CompletableFuture.supplyAsync(() -> {
+          try {
+            return phone.changes(at, from, 60_000);
+          } catch (Exception e) {
+            throw new IllegalStateException(e);
+          }
+        });
     while (!isWaiting(at)) {
       LockSupport.parkNanos(10_000_000);
     }

@@ -1,9 +1,5 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.RuledNode;
-import dev.converge.node.access.RuledDevice;
-import dev.converge.node.security.SecuredCluster;
-
 import static dev.converge.node.security.SecuredCluster.LIMIT;
 import static dev.converge.node.security.SecuredCluster.OPERATOR;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +8,9 @@ import static org.awaitility.Awaitility.await;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.WriteItem;
+import dev.converge.node.RuledNode;
+import dev.converge.node.access.RuledDevice;
+import dev.converge.node.security.SecuredCluster;
 import java.nio.file.Path;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;

@@ -1,27 +1,26 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.ConvergeNode;
-
 import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.edge.protocol.internal.EntityState;
-import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.internal.FrameCodec;
-import dev.converge.edge.protocol.internal.Limits;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.Verdict.Is;
-import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.edge.protocol.internal.Filter;
+import dev.converge.edge.protocol.internal.FrameCodec;
+import dev.converge.edge.protocol.internal.Limits;
+import dev.converge.edge.protocol.internal.WriteItem;
+import dev.converge.entity.internal.builtin.CounterType;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Resolver;
-import dev.converge.entity.internal.builtin.CounterType;
 import dev.converge.node.testkit.internal.NodeGroup;
 import dev.converge.pekko.SessionToken;
 import java.net.URI;
@@ -120,14 +119,13 @@ class SyncOverHttpTest {
     Phone phone = new Phone("phone-b", Filter.of("note", "b1"));
     String from = phone.changes(at, null, 0).from();
     CompletableFuture<Frame.Changes> next =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try {
-                return phone.changes(at, from, 50_000);
-              } catch (Exception e) {
-                throw new IllegalStateException(e);
-              }
-            });
+        CompletableFuture.supplyAsync(() -> {
+          try {
+            return phone.changes(at, from, 50_000);
+          } catch (Exception e) {
+            throw new IllegalStateException(e);
+          }
+        });
     Phone other = new Phone("phone-c");
     other.writeUntilDecided(at, other.item("note", "b2", patch("title", "not wanted"), ""));
     other.writeUntilDecided(at, other.item("note", "b1", patch("title", "wanted"), ""));

@@ -1,21 +1,20 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.testing.FirstStart;
-
 import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.Verdict.Is;
+import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.internal.WriteItem;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.entity.CartType;
 import dev.converge.node.json.Json;
 import dev.converge.node.recording.LiveRecording;
+import dev.converge.node.testing.FirstStart;
 import dev.converge.node.testing.Waits;
 import dev.converge.node.testkit.internal.NodeGroup;
 import java.net.URI;
@@ -54,15 +53,14 @@ class SyncOverThreeNodesTest {
     }
     Phone phone = new Phone("first", Filter.of("cart", "first"));
     phone.writeUntilDecided(at(0), phone.item("cart", "first", add("tea"), ""));
-    await(
-        () -> {
-          for (int i = 0; i < 3; i++) {
-            if (phone.changes(at(i), null, 1_000).items().isEmpty()) {
-              return false;
-            }
-          }
-          return true;
-        });
+    await(() -> {
+      for (int i = 0; i < 3; i++) {
+        if (phone.changes(at(i), null, 1_000).items().isEmpty()) {
+          return false;
+        }
+      }
+      return true;
+    });
   }
 
   /** The nodes reconnect some time after healing, and the next test may forward at once. */
@@ -76,14 +74,13 @@ class SyncOverThreeNodesTest {
   }
 
   private static void awaitForwarding(Endpoint entry, Endpoint home) throws Exception {
-    await(
-        () -> {
-          Phone phone = new Phone("probe", Filter.of("cart", "probe"));
-          phone.connect(home);
-          phone.share(home, entry);
-          return phone.say(entry, new Frame.Got(1, null, List.of(), 0)).stream()
-              .anyMatch(Frame.Changes.class::isInstance);
-        });
+    await(() -> {
+      Phone phone = new Phone("probe", Filter.of("cart", "probe"));
+      phone.connect(home);
+      phone.share(home, entry);
+      return phone.say(entry, new Frame.Got(1, null, List.of(), 0)).stream()
+          .anyMatch(Frame.Changes.class::isInstance);
+    });
   }
 
   @AfterAll
@@ -118,10 +115,9 @@ class SyncOverThreeNodesTest {
 
     cutOffTheFirst();
     Frame.Got got = new Frame.Got(1, from, List.of(), 0);
-    await(
-        () ->
-            phone.say(at(1), got).get(0) instanceof Frame.Problem problem
-                && "session".equals(problem.field()));
+    await(() ->
+        phone.say(at(1), got).get(0) instanceof Frame.Problem problem
+            && "session".equals(problem.field()));
     assertThat(phone.changes(at(0), from, 0).items()).hasSize(1);
   }
 
@@ -143,19 +139,17 @@ class SyncOverThreeNodesTest {
       anna.say(
           SyncSocketClient.hello("anna"), new Frame.Presence("cart", "room", Json.text("at 1")));
       ben.say(SyncSocketClient.hello("ben"), new Frame.Presence("cart", "room", Json.text("at 2")));
-      await(
-          () ->
-              anna.next(Frame.Peers.class)
-                  .peers()
-                  .equals(List.of(new Frame.Peer("ben", "run", Json.text("at 2")))));
+      await(() ->
+          anna.next(Frame.Peers.class)
+              .peers()
+              .equals(List.of(new Frame.Peer("ben", "run", Json.text("at 2")))));
 
       HttpRequest.Builder third =
           HttpRequest.newBuilder(URI.create("http://" + at(2) + "/v1/devices/ben"));
-      await(
-          () ->
-              HTTP.send(third.build(), BodyHandlers.ofString())
-                  .body()
-                  .contains("\"online\":true,\"node\":\"node-2\""));
+      await(() ->
+          HTTP.send(third.build(), BodyHandlers.ofString())
+              .body()
+              .contains("\"online\":true,\"node\":\"node-2\""));
       assertThat(HTTP.send(third.DELETE().build(), BodyHandlers.discarding()).statusCode())
           .isEqualTo(204);
       assertThat(ben.next(Frame.Problem.class).code()).isEqualTo("revoked");

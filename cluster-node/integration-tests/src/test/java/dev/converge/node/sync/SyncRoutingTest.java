@@ -1,14 +1,13 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.access.RuledDevice;
-import dev.converge.node.security.SecuredCluster;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.IntNode;
+import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.edge.protocol.Frame;
+import dev.converge.node.access.RuledDevice;
+import dev.converge.node.security.SecuredCluster;
 import dev.converge.node.testing.Waits;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -189,24 +188,23 @@ class SyncRoutingTest {
     // If the JVM stalls during a read, the router tells everybody.
     Waits.await("a move that only its two lanes hear of")
         .pollInSameThread()
-        .until(
-            () -> {
-              int id = cards.incrementAndGet();
-              card(team, id, 0);
-              assertThat(poll(devices.get(0), LONG))
-                  .extracting(EntityState::gone)
-                  .containsExactly(false);
-              card(team, id, 1);
-              assertThat(poll(devices.get(0), LONG))
-                  .extracting(EntityState::gone)
-                  .containsExactly(true);
-              assertThat(devices.get(1).sync()).contains("card|" + team + "/" + id);
-              int notices = 0;
-              for (RuledDevice other : devices.subList(2, LANES)) {
-                notices += poll(other, 0).size();
-              }
-              return notices == 0;
-            });
+        .until(() -> {
+          int id = cards.incrementAndGet();
+          card(team, id, 0);
+          assertThat(poll(devices.get(0), LONG))
+              .extracting(EntityState::gone)
+              .containsExactly(false);
+          card(team, id, 1);
+          assertThat(poll(devices.get(0), LONG))
+              .extracting(EntityState::gone)
+              .containsExactly(true);
+          assertThat(devices.get(1).sync()).contains("card|" + team + "/" + id);
+          int notices = 0;
+          for (RuledDevice other : devices.subList(2, LANES)) {
+            notices += poll(other, 0).size();
+          }
+          return notices == 0;
+        });
   }
 
   @ParameterizedTest

@@ -1,11 +1,10 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.RuledNode;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.RuledNode;
 import dev.converge.node.json.Json;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,5 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.RuledNode;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -10,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.core.Settings;
+import dev.converge.node.RuledNode;
 import dev.converge.node.json.Json;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,7 +1,5 @@
 package dev.converge.node.sync;
 
-import dev.converge.node.ConvergeNode;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -17,6 +15,7 @@ import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.protocol.internal.Decision;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
@@ -229,11 +228,10 @@ class TwoPhonesTest {
       other.resume();
       await()
           .atMost(SECONDS, TimeUnit.SECONDS)
-          .untilAsserted(
-              () ->
-                  assertThat(one.query(Query.of("plan")))
-                      .extracting(row -> fields(row.view()))
-                      .containsExactly("{'at':'one'}", "{'at':'two'}"));
+          .untilAsserted(() ->
+              assertThat(one.query(Query.of("plan")))
+                  .extracting(row -> fields(row.view()))
+                  .containsExactly("{'at':'one'}", "{'at':'two'}"));
     }
   }
 

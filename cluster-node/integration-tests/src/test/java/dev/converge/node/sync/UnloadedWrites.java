@@ -26,11 +26,9 @@ final class UnloadedWrites {
 
   static final String SETTINGS =
       TYPES.stream()
-          .map(
-              type ->
-                  "converge.documents.%s { resolver = %s, on-delete-update = %s, on-create-create = %s }\n"
-                      .formatted(
-                          type, type.split("--")[0], type.split("--")[1], type.split("--")[2]))
+          .map(type ->
+              "converge.documents.%s { resolver = %s, on-delete-update = %s, on-create-create = %s }\n"
+                  .formatted(type, type.split("--")[0], type.split("--")[1], type.split("--")[2]))
           .collect(Collectors.joining());
 
   private static final String CREATE = replace("'n':41,'old':1");
@@ -120,13 +118,11 @@ final class UnloadedWrites {
         continue;
       }
       for (String load : List.of("loaded", "unloaded")) {
-        STATES.forEach(
-            (state, history) ->
-                SCRIPTS.forEach(
-                    (name, script) -> {
-                      String id = String.join("-", prefix, load, state, name);
-                      cells.add(new Cell(type, id, load.equals("loaded"), history, script));
-                    }));
+        STATES.forEach((state, history) ->
+            SCRIPTS.forEach((name, script) -> {
+              String id = String.join("-", prefix, load, state, name);
+              cells.add(new Cell(type, id, load.equals("loaded"), history, script));
+            }));
       }
     }
     return cells;

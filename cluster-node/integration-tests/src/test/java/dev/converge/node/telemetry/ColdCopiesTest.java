@@ -102,14 +102,13 @@ class ColdCopiesTest {
   /** No response may have fewer readings, also before the files have arrived. */
   private static void awaitAllReadings(ClockedCluster cluster, int node) {
     await("the readings at " + cluster.name(node))
-        .until(
-            () -> {
-              HttpResponse<String> response = query(cluster, node);
-              if (response.statusCode() != 503) {
-                assertThat(response.body().lines()).hasSize(READINGS);
-              }
-              return response.statusCode() == 200;
-            });
+        .until(() -> {
+          HttpResponse<String> response = query(cluster, node);
+          if (response.statusCode() != 503) {
+            assertThat(response.body().lines()).hasSize(READINGS);
+          }
+          return response.statusCode() == 200;
+        });
   }
 
   private static void assertRestored(ClockedCluster cluster) {

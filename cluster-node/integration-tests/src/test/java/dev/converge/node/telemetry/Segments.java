@@ -1,8 +1,8 @@
 package dev.converge.node.telemetry;
 
+import dev.converge.entity.internal.telemetry.Segment;
 import dev.converge.node.json.Json;
 import dev.converge.telemetry.Reading;
-import dev.converge.entity.internal.telemetry.Segment;
 import java.util.UUID;
 import java.util.stream.LongStream;
 
@@ -15,18 +15,17 @@ final class Segments {
   static Segment range(long first, long last) {
     return Segment.of(
         LongStream.rangeClosed(first, last)
-            .mapToObj(
-                n ->
-                    new Reading(
-                        RUN,
-                        n,
-                        Reading.idOf(RUN, n),
-                        n,
-                        Reading.Clock.STEADY,
-                        Reading.Kind.PLAIN,
-                        "t",
-                        1,
-                        Json.object().put("n", n)))
+            .mapToObj(n ->
+                new Reading(
+                    RUN,
+                    n,
+                    Reading.idOf(RUN, n),
+                    n,
+                    Reading.Clock.STEADY,
+                    Reading.Kind.PLAIN,
+                    "t",
+                    1,
+                    Json.object().put("n", n)))
             .toList());
   }
 }

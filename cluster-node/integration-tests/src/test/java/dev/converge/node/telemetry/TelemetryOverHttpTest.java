@@ -9,13 +9,13 @@ import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.telemetry.EdgeTelemetry;
 import dev.converge.edge.client.telemetry.TelemetryOptions;
+import dev.converge.entity.internal.builtin.DocumentPolicy;
+import dev.converge.entity.internal.builtin.DocumentType;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.TelemetryConfig;
-import dev.converge.entity.internal.builtin.DocumentPolicy;
-import dev.converge.entity.internal.builtin.DocumentType;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
@@ -213,10 +213,8 @@ class TelemetryOverHttpTest {
       CompletableFuture<Void> flushed = sensor.flush();
       await()
           .atMost(LIMIT)
-          .untilAsserted(
-              () ->
-                  assertThat(sensor.status().problem())
-                      .contains("the token's scopes do not include"));
+          .untilAsserted(() ->
+              assertThat(sensor.status().problem()).contains("the token's scopes do not include"));
       assertThat(flushed).isNotDone();
       assertThat(sensor.status().pending()).isOne();
     }
@@ -245,9 +243,8 @@ class TelemetryOverHttpTest {
             .untilAsserted(() -> assertThat(sensor.status().problem()).contains("erased"));
         await()
             .atMost(LIMIT)
-            .until(
-                () ->
-                    sensor.client().entity(TelemetryType.NAME, "north-4").view().value().isNull());
+            .until(() ->
+                sensor.client().entity(TelemetryType.NAME, "north-4").view().value().isNull());
         assertThat(sensor.status().pending()).isEqualTo(start);
       }
     }

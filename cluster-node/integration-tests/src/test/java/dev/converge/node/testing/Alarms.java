@@ -1,11 +1,10 @@
 package dev.converge.node.testing;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.access.Holds;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.node.ConvergeNode;
+import dev.converge.node.access.Holds;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.pekko.Effect;

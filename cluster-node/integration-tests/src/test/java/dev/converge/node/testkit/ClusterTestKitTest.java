@@ -127,12 +127,11 @@ class ClusterTestKitTest {
       add(cluster.node(1), single, 1);
       visit(cluster.node(1));
       Waits.await("only the states differ")
-          .untilAsserted(
-              () ->
-                  assertThat(Convergence.difference(cluster.nodes()).orElse(""))
-                      .contains("entity odd/x has the same events but different states")
-                      .contains("Total.sum", "node-1: sum 1 at", "node-2: sum 2 at")
-                      .doesNotContain("visits"));
+          .untilAsserted(() ->
+              assertThat(Convergence.difference(cluster.nodes()).orElse(""))
+                  .contains("entity odd/x has the same events but different states")
+                  .contains("Total.sum", "node-1: sum 1 at", "node-2: sum 2 at")
+                  .doesNotContain("visits"));
 
       cluster.partition(2);
       add(cluster.node(1), SUM, 5);

@@ -1,7 +1,5 @@
 package dev.converge.node.testkit;
 
-import dev.converge.node.testkit.internal.NodeGroup;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -12,6 +10,7 @@ import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.TrainingCluster;
 import dev.converge.node.entity.ClaimType;
 import dev.converge.node.testing.Waits;
+import dev.converge.node.testkit.internal.NodeGroup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

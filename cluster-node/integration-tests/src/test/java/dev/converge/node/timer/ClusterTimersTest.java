@@ -1,19 +1,18 @@
 package dev.converge.node.timer;
 
-import dev.converge.node.access.Holds;
-import dev.converge.node.testing.Alarms;
-
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.node.testing.Alarms.Alarm;
-import dev.converge.node.testing.Alarms.Arm;
-import dev.converge.node.testing.Alarms.Mode;
+import dev.converge.node.access.Holds;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
+import dev.converge.node.testing.Alarms;
+import dev.converge.node.testing.Alarms.Alarm;
+import dev.converge.node.testing.Alarms.Arm;
+import dev.converge.node.testing.Alarms.Mode;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
@@ -223,11 +222,9 @@ class ClusterTimersTest {
     heal();
     for (int node : cluster.running()) {
       await("both sides")
-          .untilAsserted(
-              () ->
-                  assertThat(Holds.state(cluster.node(node), "stock"))
-                      .isEqualTo(
-                          new Holds.Stock(Map.of(), Map.of("a", 1, "b", 1, "c", 1, "d", 1))));
+          .untilAsserted(() ->
+              assertThat(Holds.state(cluster.node(node), "stock"))
+                  .isEqualTo(new Holds.Stock(Map.of(), Map.of("a", 1, "b", 1, "c", 1, "d", 1))));
     }
   }
 }

@@ -1,9 +1,8 @@
 package dev.converge.node.timer;
 
-import dev.converge.node.access.Holds;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.node.access.Holds;
 import dev.converge.node.access.Holds.Hold;
 import dev.converge.pekko.EntityTestKit;
 import java.time.Duration;

@@ -1,9 +1,5 @@
 package dev.converge.node.timer;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.access.Holds;
-import dev.converge.node.testing.Alarms;
-
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,13 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.Folded;
-import dev.converge.node.testing.Alarms.Arm;
-import dev.converge.node.testing.Alarms.Change;
-import dev.converge.node.testing.Alarms.Mode;
+import dev.converge.node.ConvergeNode;
+import dev.converge.node.access.Holds;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.TestClock;
 import dev.converge.node.metrics.MonitoringFiles;
+import dev.converge.node.testing.Alarms;
+import dev.converge.node.testing.Alarms.Arm;
+import dev.converge.node.testing.Alarms.Change;
+import dev.converge.node.testing.Alarms.Mode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -152,10 +151,9 @@ class TimersTest {
     passAnotherTimer("c", "second");
     passAnotherTimer("c", "third");
     await("the alarms")
-        .untilAsserted(
-            () ->
-                assertThat(stuck().toString())
-                    .contains("c/rejects", "was rejected", "c/nothing", "left it set"));
+        .untilAsserted(() ->
+            assertThat(stuck().toString())
+                .contains("c/rejects", "was rejected", "c/nothing", "left it set"));
     assertThat(attempts("rejected")).isEqualTo(before + 2);
 
     Alarms.run(cluster.node(0), "c/rejects", new Arm(at, Mode.RINGS));
@@ -171,34 +169,31 @@ class TimersTest {
     arm("d/no-due-time", Mode.HAS_NO_DUE_TIME);
     passAnotherTimer("d", "healthy");
     await("a retry")
-        .until(
-            () -> {
-              CLOCK.advance(Duration.ofMinutes(1));
-              return attempts("failed") >= before + 2;
-            });
+        .until(() -> {
+          CLOCK.advance(Duration.ofMinutes(1));
+          return attempts("failed") >= before + 2;
+        });
 
     assertThat(rings("d/throws")).isZero();
     CLOCK.advance(HOUR);
     await("the alarms and the gauges")
-        .untilAsserted(
-            () -> {
-              assertThat(stuck())
-                  .extracting(it -> it.path("type").asText() + "/" + it.path("id").asText())
-                  .containsExactlyInAnyOrder("alarm/d/throws", "alarm/d/no-due-time");
-              assertThat(gauge("converge_timer_overdue_seconds")).isBetween(3_600.0, 86_400.0);
-              assertThat(gauge("converge_timer_failing")).isEqualTo(2);
-            });
+        .untilAsserted(() -> {
+          assertThat(stuck())
+              .extracting(it -> it.path("type").asText() + "/" + it.path("id").asText())
+              .containsExactlyInAnyOrder("alarm/d/throws", "alarm/d/no-due-time");
+          assertThat(gauge("converge_timer_overdue_seconds")).isBetween(3_600.0, 86_400.0);
+          assertThat(gauge("converge_timer_failing")).isEqualTo(2);
+        });
     assertThat(stuck().get(0).path("detail").asText() + stuck().get(1).path("detail").asText())
         .contains("timer 'ring' of alarm/d/throws", "a bug in the command handler");
 
     Alarms.run(cluster.node(0), "d/throws", new Arm(0, Mode.RINGS));
     Alarms.run(cluster.node(0), "d/no-due-time", new Arm(0, Mode.RINGS));
     await("the end of the alarms")
-        .until(
-            () -> {
-              CLOCK.advance(Duration.ofMinutes(1));
-              return stuck().isEmpty() && gauge("converge_timer_overdue_seconds") == 0;
-            });
+        .until(() -> {
+          CLOCK.advance(Duration.ofMinutes(1));
+          return stuck().isEmpty() && gauge("converge_timer_overdue_seconds") == 0;
+        });
   }
 
   @Test
@@ -235,11 +230,10 @@ class TimersTest {
     await("the last item, behind those that stay set")
         .untilAsserted(() -> assertThat(Holds.state(node, "h/stock").expired()).isEqualTo(expired));
     await("the alarms of the items that stay set")
-        .untilAsserted(
-            () ->
-                assertThat(stuck().toString())
-                    .contains("'rejects'", "'stays'")
-                    .doesNotContain("'throws'"));
+        .untilAsserted(() ->
+            assertThat(stuck().toString())
+                .contains("'rejects'", "'stays'")
+                .doesNotContain("'throws'"));
     Holds.hold(node, "h/stock", Map.of("rejects", Instant.MAX, "stays", Instant.MAX));
     await("the end of the alarm").until(() -> stuck().isEmpty());
   }

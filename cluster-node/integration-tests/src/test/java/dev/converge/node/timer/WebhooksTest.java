@@ -1,7 +1,5 @@
 package dev.converge.node.timer;
 
-import dev.converge.node.testing.Alarms;
-
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +13,7 @@ import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
 import dev.converge.node.lifecycle.WebhookReceiver;
 import dev.converge.node.lifecycle.WebhookReceiver.Delivery;
+import dev.converge.node.testing.Alarms;
 import dev.converge.node.testing.Requests;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -134,10 +133,9 @@ class WebhooksTest {
       billing.respondWith(503);
       cluster.write(0, "counter/b", INCREMENT).expect(200);
       await("the next failure")
-          .until(
-              () ->
-                  hooks(cluster).path("total").asInt() == 1
-                      && hooks(cluster).at("/failing/0/id").asText().equals("b"));
+          .until(() ->
+              hooks(cluster).path("total").asInt() == 1
+                  && hooks(cluster).at("/failing/0/id").asText().equals("b"));
       cluster.post(0, "/v1/hooks/counter/b/skip", json("{}"), "").expect(200);
       cluster.stop(0);
       cluster.start(Deployment.BUILT_IN, 0);
@@ -266,14 +264,13 @@ class WebhooksTest {
     return events
         .valueStream()
         .filter(event -> event.path("id").asText().equals(id))
-        .map(
-            it ->
-                "counter/%s/%s:%s@%s"
-                    .formatted(
-                        id,
-                        it.at("/dot/replica").asText(),
-                        it.at("/dot/seq"),
-                        it.path("incarnation").asText()))
+        .map(it ->
+            "counter/%s/%s:%s@%s"
+                .formatted(
+                    id,
+                    it.at("/dot/replica").asText(),
+                    it.at("/dot/seq"),
+                    it.path("incarnation").asText()))
         .toList();
   }
 

@@ -1,20 +1,19 @@
 package dev.converge.node.types;
 
-import dev.converge.node.ActorPlugin;
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.NodeBuilder;
-import dev.converge.node.testing.LogCapture;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigUtil;
+import dev.converge.node.ActorPlugin;
+import dev.converge.node.ConvergeNode;
+import dev.converge.node.NodeBuilder;
 import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.TestRegion;
+import dev.converge.node.testing.LogCapture;
 import dev.converge.node.testing.Loopback;
 import java.io.IOException;
 import java.nio.file.Files;

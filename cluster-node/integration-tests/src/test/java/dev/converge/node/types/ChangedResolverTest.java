@@ -1,7 +1,5 @@
 package dev.converge.node.types;
 
-import dev.converge.node.ConvergeNode;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,6 +8,11 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.event.ContentHash;
 import dev.converge.engine.event.EventFields;
+import dev.converge.entity.internal.builtin.DocumentEvent;
+import dev.converge.entity.internal.builtin.DocumentPolicy;
+import dev.converge.entity.internal.builtin.DocumentType;
+import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
@@ -17,16 +20,12 @@ import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
-import dev.converge.entity.internal.builtin.DocumentEvent;
-import dev.converge.entity.internal.builtin.DocumentPolicy;
-import dev.converge.entity.internal.builtin.DocumentType;
 import dev.converge.node.features.OfflineRestore;
 import dev.converge.node.json.Json;
 import dev.converge.node.testing.Requests;
 import dev.converge.node.testing.Waits;
 import dev.converge.node.testkit.internal.NodeGroup;
 import dev.converge.replica.journal.JournalDatabase;
-import dev.converge.entity.internal.types.EventRecord;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -128,10 +127,9 @@ class ChangedResolverTest {
   /** Patches a document at nodes 1 and 2 during a partition, and returns it once both agree. */
   private JsonNode conflict(String id) throws Exception {
     String path = "/v1/entities/contact/" + id;
-    await(
-        () ->
-            send(1, path, "{'command':'patch','fields':{'name':'Ada'}}").length > 0
-                && get(1, path).at("/state/fields").has("name"));
+    await(() ->
+        send(1, path, "{'command':'patch','fields':{'name':'Ada'}}").length > 0
+            && get(1, path).at("/state/fields").has("name"));
     await(() -> get(2, path).path("final").asBoolean() && get(2, path).equals(get(1, path)));
     var faults = Objects.requireNonNull(nodes.get(1)).faults();
     faults.cut(Set.of("node-2"));
@@ -140,20 +138,17 @@ class ChangedResolverTest {
     await(() -> System.currentTimeMillis() > first);
     send(2, path, "{'command':'patch','fields':{'city':'Rome'}}");
     faults.heal();
-    await(
-        () ->
-            get(1, path).path("version").size() == 2
-                && get(2, path).path("version").equals(get(1, path).path("version")));
+    await(() ->
+        get(1, path).path("version").size() == 2
+            && get(2, path).path("version").equals(get(1, path).path("version")));
     assertThat(settled(2, id)).isEqualTo(settled(1, id));
     return settled(1, id);
   }
 
   private JsonNode settled(int node, String id) throws Exception {
     String path = "/v1/entities/contact/" + id;
-    await(
-        () ->
-            get(node, path).path("final").asBoolean()
-                && !get(node, path).path("version").isEmpty());
+    await(() ->
+        get(node, path).path("final").asBoolean() && !get(node, path).path("version").isEmpty());
     return get(node, path);
   }
 

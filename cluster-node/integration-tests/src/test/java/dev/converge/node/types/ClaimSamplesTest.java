@@ -1,18 +1,17 @@
 package dev.converge.node.types;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.testing.Manual;
-
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.engine.fold.EventContext;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.entity.ClaimType;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
+import dev.converge.node.testing.Manual;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
@@ -96,7 +95,9 @@ class ClaimSamplesTest {
 
   @Test
   void thePageShowsThisCode() throws IOException {
-    assertThat(Files.readString(Path.of("src/test/java/dev/converge/node/types/ClaimSamplesTest.java")))
+    assertThat(
+            Files.readString(
+                Path.of("src/test/java/dev/converge/node/types/ClaimSamplesTest.java")))
         .containsIgnoringWhitespaces(Manual.blocks("final-writes", "java").toArray(String[]::new));
   }
 }

@@ -1,12 +1,11 @@
 package dev.converge.node.types;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.testing.LogCapture;
-
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.converge.node.ConvergeNode;
+import dev.converge.node.testing.LogCapture;
 import dev.converge.node.testing.Waits;
 import dev.converge.node.testkit.ClusterTestKit;
 import dev.converge.pekko.EntityTestKit;
@@ -98,10 +97,9 @@ class EntityDiagnosticsTest {
       cluster.heal();
       cluster.awaitConverged();
       await("both warnings")
-          .until(
-              () ->
-                  !log.containing("open/x has 1 event").isEmpty()
-                      && !log.containing("closed/x has 1 event").isEmpty());
+          .until(() ->
+              !log.containing("open/x has 1 event").isEmpty()
+                  && !log.containing("closed/x has 1 event").isEmpty());
 
       assertThat(log.containing("open/x has 1 event").get(0))
           .endsWith(
@@ -128,14 +126,13 @@ class EntityDiagnosticsTest {
       var undecided =
           cluster.node(1).entityRefFor(type, "x").ask(to -> new Hold("ada"), Waits.LIMIT);
       await("the event")
-          .until(
-              () ->
-                  entity
-                      .get(ReadLevel.local(), null)
-                      .toCompletableFuture()
-                      .join()
-                      .state()
-                      .equals("ada"));
+          .until(() ->
+              entity
+                  .get(ReadLevel.local(), null)
+                  .toCompletableFuture()
+                  .join()
+                  .state()
+                  .equals("ada"));
       cluster.stop(1);
 
       first.tell(new Hold("bob"));

@@ -1,14 +1,13 @@
 package dev.converge.node.types;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.NodeBuilder;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.node.ConvergeNode;
+import dev.converge.node.NodeBuilder;
 import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -112,11 +111,10 @@ class FeedOfRealNodesTest {
     await()
         .atMost(Duration.ofSeconds(20))
         .ignoreExceptions()
-        .untilAsserted(
-            () -> {
-              ahead.addAndGet(step.toMillis());
-              assertion.run();
-            });
+        .untilAsserted(() -> {
+          ahead.addAndGet(step.toMillis());
+          assertion.run();
+        });
   }
 
   private String get(int node, String path) throws IOException {

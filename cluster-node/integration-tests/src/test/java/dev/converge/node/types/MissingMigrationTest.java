@@ -1,8 +1,5 @@
 package dev.converge.node.types;
 
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.NodeBuilder;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.fold.Folded;
+import dev.converge.node.ConvergeNode;
+import dev.converge.node.NodeBuilder;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.TestRegion;
@@ -74,11 +73,10 @@ class MissingMigrationTest {
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(300))
         .ignoreExceptions()
-        .untilAsserted(
-            () -> {
-              ahead.addAndGet(step.toMillis());
-              assertion.run();
-            });
+        .untilAsserted(() -> {
+          ahead.addAndGet(step.toMillis());
+          assertion.run();
+        });
   }
 
   /** Writes events and waits until they are final, so that a stopping node writes a snapshot. */
@@ -151,13 +149,12 @@ class MissingMigrationTest {
 
       region.building(it -> with(it, UNMIGRATED));
       // It gets its first partition either while it starts or soon afterwards.
-      assertThatThrownBy(
-              () ->
-                  region
-                      .launch(2)
-                      .terminated()
-                      .toCompletableFuture()
-                      .get(LIMIT.toSeconds(), TimeUnit.SECONDS))
+      assertThatThrownBy(() ->
+              region
+                  .launch(2)
+                  .terminated()
+                  .toCompletableFuture()
+                  .get(LIMIT.toSeconds(), TimeUnit.SECONDS))
           .hasMessageContaining("migrateState(1,");
 
       await().atMost(LIMIT).until(() -> region.node(1).hostedPartitions().size() == 2);

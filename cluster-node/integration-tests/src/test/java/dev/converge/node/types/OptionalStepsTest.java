@@ -195,9 +195,8 @@ class OptionalStepsTest {
     CompletableFuture<Boolean> resumed = new CompletableFuture<>();
     EntityType<Score, Scored, Top> type =
         type(fault)
-            .withFinalHook(
-                event ->
-                    resumed.thenRun(() -> hooked.add(event.outcome().event().payload().points())));
+            .withFinalHook(event ->
+                resumed.thenRun(() -> hooked.add(event.outcome().event().payload().points())));
     NODE.building(node -> node.serve(type)).start(data);
     if (fault == Fault.TABLES_MISSING || fault == Fault.ALL) {
       hideTables(data);

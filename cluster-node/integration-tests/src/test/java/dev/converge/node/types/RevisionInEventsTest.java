@@ -1,7 +1,5 @@
 package dev.converge.node.types;
 
-import dev.converge.node.ConvergeNode;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.edge.client.internal.view.EngineView;
@@ -9,6 +7,7 @@ import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Json;

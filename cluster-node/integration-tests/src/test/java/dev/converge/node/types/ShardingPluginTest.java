@@ -1,18 +1,17 @@
 package dev.converge.node.types;
 
-import dev.converge.node.ActorPlugin;
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.testing.FirstStart;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.ActorPlugin;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.testing.FirstStart;
 import dev.converge.node.testing.Loopback;
 import dev.converge.node.testkit.internal.NodeGroup;
 import java.io.File;

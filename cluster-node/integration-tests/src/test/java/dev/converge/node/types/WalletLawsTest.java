@@ -19,11 +19,10 @@ class WalletLawsTest {
   void theLawsHoldForCommandsOfSeveralEvents() {
     EntityLaws.of(Wallets.PLAIN)
         .expectSetAside()
-        .commands(
-            (author, random) ->
-                author.state().current() >= 70
-                    ? List.of(new Debited(70), new Saved(70))
-                    : List.of(new Saved(-70), new Debited(-70)))
+        .commands((author, random) ->
+            author.state().current() >= 70
+                ? List.of(new Debited(70), new Saved(70))
+                : List.of(new Saved(-70), new Debited(-70)))
         .invariant("a transfer keeps the total", it -> it.current() + it.savings() == 100)
         .check();
   }

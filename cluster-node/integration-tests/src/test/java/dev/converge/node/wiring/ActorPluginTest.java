@@ -1,10 +1,5 @@
 package dev.converge.node.wiring;
 
-import dev.converge.node.ActorPlugin;
-import dev.converge.node.ConvergeNode;
-import dev.converge.node.testing.FirstStart;
-import dev.converge.node.testing.LogCapture;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,14 +8,18 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.ActorPlugin;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.LoadedConfig;
-import dev.converge.node.config.internal.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.config.internal.NetworkConfig;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.testing.FirstStart;
+import dev.converge.node.testing.LogCapture;
 import dev.converge.node.testing.Loopback;
 import dev.converge.node.testing.Requests;
 import dev.converge.node.testkit.internal.NodeGroup;
@@ -66,11 +65,10 @@ class ActorPluginTest {
       ClusterSingleton.get(system)
           .init(
               SingletonActor.of(
-                  Behaviors.<String>setup(
-                      context -> {
-                        SINGLETONS.add(node.name());
-                        return Behaviors.empty();
-                      }),
+                  Behaviors.<String>setup(context -> {
+                    SINGLETONS.add(node.name());
+                    return Behaviors.empty();
+                  }),
                   "clerk"));
     }
   }
@@ -131,9 +129,8 @@ class ActorPluginTest {
     for (Peer peer : peers) {
       await()
           .atMost(LIMIT)
-          .untilAsserted(
-              () ->
-                  assertThat(actors(peer)).containsExactly("node-1 Up", "node-2 Up", "node-3 Up"));
+          .untilAsserted(() ->
+              assertThat(actors(peer)).containsExactly("node-1 Up", "node-2 Up", "node-3 Up"));
     }
     await().atMost(LIMIT).until(() -> !SINGLETONS.isEmpty());
     assertThat(SINGLETONS).hasSize(1);

@@ -1,7 +1,5 @@
 package dev.converge.node.wiring;
 
-import dev.converge.node.ConvergeNode;
-
 import static dev.converge.node.CountingNode.LIMIT;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
@@ -11,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.wiring.LocalPartitionsTest.Notes;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
@@ -20,6 +18,7 @@ import dev.converge.node.features.OfflineRestore;
 import dev.converge.node.region.TestPostgres;
 import dev.converge.node.testing.Loopback;
 import dev.converge.node.testing.Requests;
+import dev.converge.node.wiring.LocalPartitionsTest.Notes;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -122,14 +121,11 @@ class JdbcActorJournalTest {
               .build();
       await()
           .atMost(LIMIT)
-          .until(
-              () ->
-                  Requests.HTTP
-                          .send(
-                              request,
-                              BodyHandlers.ofFile(backup, CREATE, WRITE, TRUNCATE_EXISTING))
-                          .statusCode()
-                      == 200);
+          .until(() ->
+              Requests.HTTP
+                      .send(request, BodyHandlers.ofFile(backup, CREATE, WRITE, TRUNCATE_EXISTING))
+                      .statusCode()
+                  == 200);
     }
     LoadedConfig plain = config("plain", "");
     assertThatThrownBy(() -> restore(plain, backup)).hasMessageContaining("--without-actors");

@@ -1,7 +1,5 @@
 package dev.converge.node.wiring;
 
-import dev.converge.node.CountingNode;
-
 import static dev.converge.node.CountingNode.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.CountingNode;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.lifecycle.Reboot;
@@ -144,16 +143,15 @@ class LocalPartitionsTest {
     List<String> calls = new CopyOnWriteArrayList<>();
 
     node.partitions()
-        .onOpen(
-            partition -> {
-              if (partition.id().number() == 0) {
-                calls.add("open");
-                partition.onClose(() -> calls.add("close"));
-                if (attempts.incrementAndGet() < 3) {
-                  throw new IllegalStateException("planted");
-                }
-              }
-            });
+        .onOpen(partition -> {
+          if (partition.id().number() == 0) {
+            calls.add("open");
+            partition.onClose(() -> calls.add("close"));
+            if (attempts.incrementAndGet() < 3) {
+              throw new IllegalStateException("planted");
+            }
+          }
+        });
 
     node.increment(0);
     assertThat(calls).containsExactly("open", "close", "open", "close", "open");
@@ -248,12 +246,11 @@ class LocalPartitionsTest {
     one.partitions().get(2).replicas().restored().toCompletableFuture().join();
     await()
         .atMost(LIMIT)
-        .until(
-            () ->
-                one.partitions()
-                    .find(2)
-                    .filter(partition -> !partition.database().self().equals(former))
-                    .isPresent());
+        .until(() ->
+            one.partitions()
+                .find(2)
+                .filter(partition -> !partition.database().self().equals(former))
+                .isPresent());
     one.increment(2);
     awaitValue(cluster, 2, 6);
     assertThat(one.partitions().get(0)).isSameAs(untouched);

@@ -1,13 +1,12 @@
 package dev.converge.node.wiring;
 
-import dev.converge.node.CountingNode;
-
 import static dev.converge.node.CountingNode.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.converge.node.CountingNode;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -140,18 +139,16 @@ class PartitionHostTest {
       assertThat(node.partitions().get(0)).isSameAs(other);
       await()
           .atMost(LIMIT)
-          .untilAsserted(
-              () -> {
-                resources(node, connections)
-                    .forEach(
-                        (kind, count) ->
-                            assertThat(count - before.getOrDefault(kind, 0L))
-                                .as("additional %s", kind)
-                                .isLessThan(POOL_GROWTH));
-                // A timer, listener, actor or thread that remained would keep its owner reachable.
-                System.gc();
-                assertThat(reachable(closed)).isEmpty();
-              });
+          .untilAsserted(() -> {
+            resources(node, connections)
+                .forEach((kind, count) ->
+                    assertThat(count - before.getOrDefault(kind, 0L))
+                        .as("additional %s", kind)
+                        .isLessThan(POOL_GROWTH));
+            // A timer, listener, actor or thread that remained would keep its owner reachable.
+            System.gc();
+            assertThat(reachable(closed)).isEmpty();
+          });
     }
   }
 

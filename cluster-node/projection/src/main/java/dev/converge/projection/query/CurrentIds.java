@@ -1,8 +1,8 @@
 package dev.converge.projection.query;
 
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

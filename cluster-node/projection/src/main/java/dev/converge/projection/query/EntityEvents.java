@@ -68,15 +68,14 @@ final class EntityEvents implements Pager<EventEnvelope> {
 
   @Override
   public CompletionStage<List<EventEnvelope>> next() {
-    return more.thenCompose(
-        _ -> {
-          // Before the read, so that no notification is missed.
-          CompletionStage<Void> moved = feed.moved();
-          int from = (int) Math.min(position, Integer.MAX_VALUE - PAGE);
-          return entity
-              .history(from, (int) Math.min(PAGE, to - position), Histories.PAGE_BYTES)
-              .thenApply(page -> envelopes(page, moved));
-        });
+    return more.thenCompose(_ -> {
+      // Before the read, so that no notification is missed.
+      CompletionStage<Void> moved = feed.moved();
+      int from = (int) Math.min(position, Integer.MAX_VALUE - PAGE);
+      return entity
+          .history(from, (int) Math.min(PAGE, to - position), Histories.PAGE_BYTES)
+          .thenApply(page -> envelopes(page, moved));
+    });
   }
 
   private List<EventEnvelope> envelopes(HistoryPage<?> page, CompletionStage<Void> moved) {

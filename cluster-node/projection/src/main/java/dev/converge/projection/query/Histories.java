@@ -38,30 +38,28 @@ final class Histories {
     }
     return entity
         .history(guess, PROBE, PAGE_BYTES)
-        .thenCompose(
-            page -> {
-              List<? extends Folded<?>> events = page.events();
-              for (int i = 0; i < events.size(); i++) {
-                if (events.get(i).dot().equals(event.dot())) {
-                  return CompletableFuture.completedFuture(OptionalInt.of(page.from() + i));
-                }
-              }
-              boolean isLater =
-                  !events.isEmpty()
-                      && ReplicatedEvent.TOTAL_ORDER.compare(event, events.get(0).event()) > 0;
-              int from = isLater ? page.next() : low;
-              int to = Math.min(isLater ? high : guess, page.total());
-              return search(entity, event, from, to, (from + to) >>> 1);
-            });
+        .thenCompose(page -> {
+          List<? extends Folded<?>> events = page.events();
+          for (int i = 0; i < events.size(); i++) {
+            if (events.get(i).dot().equals(event.dot())) {
+              return CompletableFuture.completedFuture(OptionalInt.of(page.from() + i));
+            }
+          }
+          boolean isLater =
+              !events.isEmpty()
+                  && ReplicatedEvent.TOTAL_ORDER.compare(event, events.get(0).event()) > 0;
+          int from = isLater ? page.next() : low;
+          int to = Math.min(isLater ? high : guess, page.total());
+          return search(entity, event, from, to, (from + to) >>> 1);
+        });
   }
 
   /** Returns the result of a read, or {@code erased} if its entity has been erased meanwhile. */
   static <T> CompletionStage<T> unlessErased(CompletionStage<T> read, T erased) {
-    return read.exceptionallyCompose(
-        error ->
-            Failures.cause(error) instanceof EntityErasedException
-                ? CompletableFuture.completedFuture(erased)
-                : CompletableFuture.failedFuture(error));
+    return read.exceptionallyCompose(error ->
+        Failures.cause(error) instanceof EntityErasedException
+            ? CompletableFuture.completedFuture(erased)
+            : CompletableFuture.failedFuture(error));
   }
 
   /** Returns whether an event has an effect, and is therefore emitted. */

@@ -1,5 +1,6 @@
 package dev.converge.projection.query;
 
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.EntityType;
@@ -8,7 +9,6 @@ import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.FinalFeed.FeedEvent;
 import dev.converge.pekko.FinalFeed.Result;
 import dev.converge.pekko.FirstStates;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -41,27 +41,24 @@ final class LiveIds implements Pager<String> {
 
   @Override
   public CompletionStage<List<String>> next() {
-    return more.thenCompose(
-        _ -> {
-          // Before the read, so that no notification is missed.
-          CompletionStage<Void> moved = feed.moved();
-          if (FirstStates.isCursor(cursor)) {
-            return feed.firstStates(cursor, PAGE, "", this::isHosted)
-                .thenApply(
-                    page -> {
-                      advance(page.next(), page.atEnd(), moved);
-                      return page.entries().stream()
-                          .map(one -> Keys.key(one.entity().type(), one.entity().id()))
-                          .toList();
-                    });
-          }
-          return feed.read(feed.cursor(cursor), PAGE, this::isHosted)
-              .thenCompose(
-                  read -> {
-                    advance(read.page().next().text(), read.page().atEnd(), moved);
-                    return created(read);
-                  });
-        });
+    return more.thenCompose(_ -> {
+      // Before the read, so that no notification is missed.
+      CompletionStage<Void> moved = feed.moved();
+      if (FirstStates.isCursor(cursor)) {
+        return feed.firstStates(cursor, PAGE, "", this::isHosted)
+            .thenApply(page -> {
+              advance(page.next(), page.atEnd(), moved);
+              return page.entries().stream()
+                  .map(one -> Keys.key(one.entity().type(), one.entity().id()))
+                  .toList();
+            });
+      }
+      return feed.read(feed.cursor(cursor), PAGE, this::isHosted)
+          .thenCompose(read -> {
+            advance(read.page().next().text(), read.page().atEnd(), moved);
+            return created(read);
+          });
+    });
   }
 
   private boolean isHosted(EntityKey entity) {
@@ -102,19 +99,17 @@ final class LiveIds implements Pager<String> {
     return entities
         .get(type, key.id())
         .history(0, 1)
-        .thenApply(
-            page ->
-                page.events().stream()
-                    .filter(first -> page.from() == 0 && first.dot().equals(event.dot()))
-                    .map(_ -> type.key(key.id()))
-                    .findFirst());
+        .thenApply(page ->
+            page.events().stream()
+                .filter(first -> page.from() == 0 && first.dot().equals(event.dot()))
+                .map(_ -> type.key(key.id()))
+                .findFirst());
   }
 
   private CompletionStage<Optional<String>> ifFirst(FinalEvent<?> event) {
     EntityType<?, ?, ?> type = Objects.requireNonNull(entities.hostedTypes().get(event.type()));
     return Histories.positionOf(entities.get(type, event.id()), event.outcome().event())
-        .thenApply(
-            position ->
-                position.orElse(-1) == 0 ? Optional.of(type.key(event.id())) : Optional.empty());
+        .thenApply(position ->
+            position.orElse(-1) == 0 ? Optional.of(type.key(event.id())) : Optional.empty());
   }
 }

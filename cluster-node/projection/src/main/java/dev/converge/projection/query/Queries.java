@@ -2,12 +2,12 @@ package dev.converge.projection.query;
 
 import com.typesafe.config.Config;
 import dev.converge.engine.fold.Folded;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.store.internal.binding.EntitiesBinding;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -73,16 +73,15 @@ final class Queries {
 
   Source<org.apache.pekko.persistence.query.EventEnvelope, NotUsed> byId(
       String persistenceId, long from, long to, boolean isLive) {
-    return source(
-        entities ->
-            new EntityEvents(
-                entities,
-                typeOf(entities, persistenceId),
-                Keys.idOf(persistenceId),
-                from,
-                to,
-                isLive,
-                settings.skipsCompacted()));
+    return source(entities ->
+        new EntityEvents(
+            entities,
+            typeOf(entities, persistenceId),
+            Keys.idOf(persistenceId),
+            from,
+            to,
+            isLive,
+            settings.skipsCompacted()));
   }
 
   <E> Source<EventEnvelope<E>, NotUsed> bySlices(
@@ -122,10 +121,9 @@ final class Queries {
                     persistence.numberOfSlices() - 1,
                     persistence::sliceForPersistenceId,
                     settings))
-        .map(
-            it ->
-                new org.apache.pekko.persistence.query.EventEnvelope(
-                    it.offset(), it.persistenceId(), it.sequenceNr(), it.event(), it.timestamp()));
+        .map(it ->
+            new org.apache.pekko.persistence.query.EventEnvelope(
+                it.offset(), it.persistenceId(), it.sequenceNr(), it.event(), it.timestamp()));
   }
 
   private static Map<String, EntityType<?, ?, ?>> tagged(Entities entities) {
@@ -147,10 +145,9 @@ final class Queries {
               + " is not from a query by slice of Converge's read journal; clear it, or rename the projection");
     }
     FeedOffset from = offset instanceof FeedOffset own ? own : null;
-    return source(
-        entities ->
-            new SliceEvents<>(
-                entities.feed(), pages.apply(entities), from, isLive, settings.skipsCompacted()));
+    return source(entities ->
+        new SliceEvents<>(
+            entities.feed(), pages.apply(entities), from, isLive, settings.skipsCompacted()));
   }
 
   CompletionStage<Optional<Instant>> timestampOf(String persistenceId, long sequence) {
@@ -161,23 +158,21 @@ final class Queries {
   @SuppressWarnings("unchecked") // as in every read journal, the caller names the event type
   <E> CompletionStage<EventEnvelope<E>> load(String persistenceId, long sequence) {
     return find(persistenceId, sequence)
-        .thenApply(
-            found -> {
-              Folded<?> outcome =
-                  found.orElseThrow(
-                      () ->
-                          new NoSuchElementException(
-                              "%s has no final event with an effect at sequence number %s"
-                                  .formatted(persistenceId, sequence)));
-              return EventEnvelope.create(
-                  Offset.sequence(sequence),
-                  persistenceId,
-                  sequence,
-                  (E) outcome.effect().orElseThrow(),
-                  outcome.event().time().millis(),
-                  Keys.typeOf(persistenceId),
-                  persistence.sliceForPersistenceId(persistenceId));
-            });
+        .thenApply(found -> {
+          Folded<?> outcome =
+              found.orElseThrow(() ->
+                  new NoSuchElementException(
+                      "%s has no final event with an effect at sequence number %s"
+                          .formatted(persistenceId, sequence)));
+          return EventEnvelope.create(
+              Offset.sequence(sequence),
+              persistenceId,
+              sequence,
+              (E) outcome.effect().orElseThrow(),
+              outcome.event().time().millis(),
+              Keys.typeOf(persistenceId),
+              persistence.sliceForPersistenceId(persistenceId));
+        });
   }
 
   /** Returns the event that a query would emit with this sequence number. */
@@ -188,21 +183,16 @@ final class Queries {
     int position = (int) sequence - 1;
     CompletionStage<Optional<Folded<?>>> found =
         node()
-            .thenCompose(
-                node ->
-                    node.entities()
-                        .get(typeOf(node.entities(), persistenceId), Keys.idOf(persistenceId))
-                        .history(position, 1)
-                        .thenApply(
-                            page ->
-                                page.events().stream()
-                                    .<Folded<?>>map(one -> one)
-                                    .filter(
-                                        one ->
-                                            page.from() == position
-                                                && one.isFinal()
-                                                && Histories.counts(one))
-                                    .findFirst()));
+            .thenCompose(node ->
+                node.entities()
+                    .get(typeOf(node.entities(), persistenceId), Keys.idOf(persistenceId))
+                    .history(position, 1)
+                    .thenApply(page ->
+                        page.events().stream()
+                            .<Folded<?>>map(one -> one)
+                            .filter(one ->
+                                page.from() == position && one.isFinal() && Histories.counts(one))
+                            .findFirst()));
     return Histories.unlessErased(found, Optional.empty());
   }
 
@@ -236,11 +226,10 @@ final class Queries {
 
   /** Returns a source that creates a pager each time that it is run. */
   private <T> Source<T, NotUsed> source(Function<Entities, Pager<T>> open) {
-    return Source.<T, NotUsed>lazyCompletionStageSource(
-            () ->
-                node()
-                    .thenApply(
-                        node -> pages(open.apply(node.entities())).via(switchOf(node).<T>flow())))
+    return Source.<T, NotUsed>lazyCompletionStageSource(() ->
+            node()
+                .thenApply(
+                    node -> pages(open.apply(node.entities())).via(switchOf(node).<T>flow())))
         .mapError(CompletionException.class, Failures::cause)
         .mapMaterializedValue(_ -> NotUsed.getInstance());
   }
@@ -261,10 +250,8 @@ final class Queries {
         _ -> {
           SharedKillSwitch streams = KillSwitches.shared("converge-node");
           node.terminated()
-              .whenComplete(
-                  (_, error) ->
-                      streams.abort(
-                          new IllegalStateException("the Converge node has stopped", error)));
+              .whenComplete((_, error) ->
+                  streams.abort(new IllegalStateException("the Converge node has stopped", error)));
           return streams;
         });
   }

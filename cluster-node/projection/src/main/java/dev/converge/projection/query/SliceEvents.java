@@ -86,15 +86,14 @@ final class SliceEvents<E> implements Pager<EventEnvelope<E>> {
 
   @Override
   public CompletionStage<List<EventEnvelope<E>>> next() {
-    return more.thenCompose(
-        _ -> {
-          // Both before the read, so that no notification and no event is missed.
-          CompletionStage<Void> moved = feed.moved();
-          CompletionStage<Boolean> isEndFinal =
-              end == null ? CompletableFuture.completedFuture(false) : control.makeFinal(end);
-          return isEndFinal.thenCompose(
-              isLast -> read().thenCompose(page -> emit(page, isLast, moved)));
-        });
+    return more.thenCompose(_ -> {
+      // Both before the read, so that no notification and no event is missed.
+      CompletionStage<Void> moved = feed.moved();
+      CompletionStage<Boolean> isEndFinal =
+          end == null ? CompletableFuture.completedFuture(false) : control.makeFinal(end);
+      return isEndFinal.thenCompose(
+          isLast -> read().thenCompose(page -> emit(page, isLast, moved)));
+    });
   }
 
   private CompletionStage<Result> read() {
@@ -102,34 +101,30 @@ final class SliceEvents<E> implements Pager<EventEnvelope<E>> {
       return readPastCompaction();
     }
     return feed.read(offset.cursor(), PAGE, pages::wants)
-        .exceptionallyCompose(
-            error ->
-                Failures.cause(error) instanceof FeedGoneException
-                    ? readPastCompaction()
-                    : CompletableFuture.failedFuture(error));
+        .exceptionallyCompose(error ->
+            Failures.cause(error) instanceof FeedGoneException
+                ? readPastCompaction()
+                : CompletableFuture.failedFuture(error));
   }
 
   /** Checks after the read, so that a later compaction changes the count again. */
   private CompletionStage<Result> readPastCompaction() {
     FeedCursor from = MergedRows.recounting(offset.cursor(), offset.isProvisional());
     return feed.read(from, PAGE, pages::wants)
-        .thenCompose(
-            read -> {
-              if (read.page().next().equals(from)) {
-                // This node is behind the offset, or blocked at it, so nothing was counted.
-                var empty = new FinalFeed.Page(List.of(), offset.cursor(), true, false);
-                return CompletableFuture.completedFuture(
-                    new Result(empty, List.of(), read.blocked()));
-              }
-              return requireEvents()
-                  .thenCompose(_ -> control.newest())
-                  .thenApply(
-                      newest -> {
-                        isUnchecked = false;
-                        provisionalUntil = newest;
-                        return read;
-                      });
-            });
+        .thenCompose(read -> {
+          if (read.page().next().equals(from)) {
+            // This node is behind the offset, or blocked at it, so nothing was counted.
+            var empty = new FinalFeed.Page(List.of(), offset.cursor(), true, false);
+            return CompletableFuture.completedFuture(new Result(empty, List.of(), read.blocked()));
+          }
+          return requireEvents()
+              .thenCompose(_ -> control.newest())
+              .thenApply(newest -> {
+                isUnchecked = false;
+                provisionalUntil = newest;
+                return read;
+              });
+        });
   }
 
   private CompletionStage<Void> requireEvents() {
@@ -145,12 +140,11 @@ final class SliceEvents<E> implements Pager<EventEnvelope<E>> {
           intact.thenCompose(
               _ -> control.requireEventsAfter(offset.completeUpTo(), type, pages::wants));
     }
-    return intact.exceptionallyCompose(
-        error ->
-            CompletableFuture.failedFuture(
-                Failures.cause(error) instanceof FeedGoneException gone
-                    ? pages.compacted(gone)
-                    : error));
+    return intact.exceptionallyCompose(error ->
+        CompletableFuture.failedFuture(
+            Failures.cause(error) instanceof FeedGoneException gone
+                ? pages.compacted(gone)
+                : error));
   }
 
   private CompletionStage<List<EventEnvelope<E>>> emit(
@@ -169,22 +163,21 @@ final class SliceEvents<E> implements Pager<EventEnvelope<E>> {
     more = !page.atEnd() ? CompletableFuture.allOf() : end == null ? moved : orRetry(moved);
     return pages
         .convert(read, end, this::omit, this::offsetAt)
-        .thenApply(
-            converted -> {
-              RuntimeException failure = converted.failure();
-              if (failure == null
-                  && isDone
-                  && firstOmitted != null
-                  && !pages.settings().skipsUnreadable()) {
-                failure = pages.unreadable(firstOmitted);
-              }
-              if (failure != null) {
-                // The events before the failure are emitted first.
-                isDone = false;
-                more = CompletableFuture.failedFuture(failure);
-              }
-              return converted.envelopes();
-            });
+        .thenApply(converted -> {
+          RuntimeException failure = converted.failure();
+          if (failure == null
+              && isDone
+              && firstOmitted != null
+              && !pages.settings().skipsUnreadable()) {
+            failure = pages.unreadable(firstOmitted);
+          }
+          if (failure != null) {
+            // The events before the failure are emitted first.
+            isDone = false;
+            more = CompletableFuture.failedFuture(failure);
+          }
+          return converted.envelopes();
+        });
   }
 
   private void omit(Unreadable event) {

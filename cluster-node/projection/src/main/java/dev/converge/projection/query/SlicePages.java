@@ -2,6 +2,7 @@ package dev.converge.projection.query;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.fold.Folded;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.EntityType;
@@ -14,7 +15,6 @@ import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedGoneException;
 import dev.converge.pekko.feed.FeedPlace;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -96,12 +96,11 @@ record SlicePages<E>(
                   .toCompletableFuture());
     }
     return CompletableFuture.allOf(firsts.values().toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            _ -> {
-              Map<String, OptionalInt> positions = new HashMap<>();
-              firsts.forEach((key, first) -> positions.put(key, first.join()));
-              return envelopes(read, positions, end, omitted, offsets);
-            });
+        .thenApply(_ -> {
+          Map<String, OptionalInt> positions = new HashMap<>();
+          firsts.forEach((key, first) -> positions.put(key, first.join()));
+          return envelopes(read, positions, end, omitted, offsets);
+        });
   }
 
   private Converted<E> envelopes(

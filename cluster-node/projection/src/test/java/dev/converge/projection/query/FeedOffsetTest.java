@@ -1,9 +1,8 @@
 package dev.converge.projection.query;
 
-import dev.converge.projection.query.internal.FeedOffsetSerializer;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.projection.query.internal.FeedOffsetSerializer;
 import dev.converge.replica.feed.rows.FeedScope;
 import dev.converge.replica.feed.rows.MergedRows;
 import java.util.HexFormat;

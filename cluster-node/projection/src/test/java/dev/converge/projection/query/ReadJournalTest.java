@@ -287,10 +287,9 @@ class ReadJournalTest {
     Brittle.isBroken = true;
     try {
       node.entities().reload();
-      eventually(
-          () ->
-              assertThatThrownBy(() -> join(node.entities().get(BRITTLE, "damaged").get()))
-                  .hasMessageContaining("broken code"));
+      eventually(() ->
+          assertThatThrownBy(() -> join(node.entities().get(BRITTLE, "damaged").get()))
+              .hasMessageContaining("broken code"));
 
       List<EventEnvelope<Add>> seen = new CopyOnWriteArrayList<>();
       var current = journal.<Add>currentEventsBySlices("brittle", 0, 1023, START);
@@ -407,10 +406,9 @@ class ReadJournalTest {
             .run(new Add(2), RunOptions.DEFAULT.withSeen(SessionToken.EMPTY)));
     add(NAMED, "d", 1);
 
-    eventually(
-        () ->
-            assertThat(live)
-                .containsExactlyInAnyOrder("zz-named|a", "zz-named|b", "zz-named|c", "zz-named|d"));
+    eventually(() ->
+        assertThat(live)
+            .containsExactlyInAnyOrder("zz-named|a", "zz-named|b", "zz-named|c", "zz-named|d"));
     assertThat(all(journal.currentPersistenceIds()))
         .endsWith("zz-named|a", "zz-named|b", "zz-named|c", "zz-named|d");
     assertThat(all(journal.currentPersistenceIds(Optional.of("zz-named|a"), 2)))
@@ -465,22 +463,20 @@ class ReadJournalTest {
 
   /** Makes the hot entity write a snapshot as it leaves memory, and lets the retention pass. */
   private static void compact() {
-    eventually(
-        () -> {
-          assertThat(join(node.entities().get(HOT, "a").get()).isFinal()).isTrue();
-          assertThat(node.entities().status().notSettled()).isZero();
-        });
+    eventually(() -> {
+      assertThat(join(node.entities().get(HOT, "a").get()).isFinal()).isTrue();
+      assertThat(node.entities().status().notSettled()).isZero();
+    });
     node.entities().reload();
     CLOCK_AHEAD.addAndGet(Duration.ofDays(8).toMillis());
-    eventually(
-        () -> {
-          CLOCK_AHEAD.addAndGet(Duration.ofMinutes(1).toMillis());
-          assertThat(
-                  join(node.entities().feed().read(FeedCursor.OLDEST, 1, entity -> false))
-                      .page()
-                      .truncated())
-              .isTrue();
-        });
+    eventually(() -> {
+      CLOCK_AHEAD.addAndGet(Duration.ofMinutes(1).toMillis());
+      assertThat(
+              join(node.entities().feed().read(FeedCursor.OLDEST, 1, entity -> false))
+                  .page()
+                  .truncated())
+          .isTrue();
+    });
   }
 
   @Test
@@ -513,9 +509,8 @@ class ReadJournalTest {
             node.system(), ConvergeReadJournal.IDENTIFIER, "even");
     var source =
         join(
-            provider.source(
-                () ->
-                    CompletableFuture.completedFuture(Optional.of(stored(even.get(1).offset())))));
+            provider.source(() ->
+                CompletableFuture.completedFuture(Optional.of(stored(even.get(1).offset())))));
     List<Long> seen = follow(source.map(it -> it.event().by()));
     add(RIGHT, "u", 7);
     add(RIGHT, "u", 8);

@@ -1,11 +1,11 @@
 package dev.converge.node.cli;
 
+import dev.converge.entity.internal.platform.DurableFiles;
+import dev.converge.entity.internal.platform.PrivateFiles;
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.backup.BackupException;
 import dev.converge.node.cli.common.Addresses;
 import dev.converge.node.cli.common.CommandFailedException;
-import dev.converge.entity.internal.platform.DurableFiles;
-import dev.converge.entity.internal.platform.PrivateFiles;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,21 +3,18 @@ package dev.converge.node.cli;
 import com.typesafe.config.Config;
 import dev.converge.node.cluster.internal.Exposure;
 import dev.converge.node.config.ConfigLoader;
-import dev.converge.node.config.internal.IndexSettings;
 import dev.converge.node.config.InvalidConfigException;
-import dev.converge.node.config.internal.LifetimeSettings;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.Problem;
+import dev.converge.node.config.internal.IndexSettings;
+import dev.converge.node.config.internal.LifetimeSettings;
 import dev.converge.node.config.internal.NodeSettings;
 import dev.converge.node.config.internal.PartitionSettings;
-import dev.converge.node.config.Problem;
 import dev.converge.node.config.internal.RegionSettings;
 import dev.converge.node.config.internal.RuleSettings;
 import dev.converge.node.config.internal.WebhookSettings;
-import dev.converge.node.types.CrdtTypes;
 import dev.converge.node.entity.HostedType;
-import dev.converge.node.types.Lifetimes;
-import dev.converge.node.types.Plugins;
 import dev.converge.node.entity.ReadyMadeTypes;
 import dev.converge.node.index.internal.IndexDefinition;
 import dev.converge.node.lifecycle.StartupException;
@@ -27,6 +24,9 @@ import dev.converge.node.storage.DatabaseCheck;
 import dev.converge.node.storage.Finding;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.telemetry.TelemetryService;
+import dev.converge.node.types.CrdtTypes;
+import dev.converge.node.types.Lifetimes;
+import dev.converge.node.types.Plugins;
 import dev.converge.node.webhook.Webhook;
 import dev.converge.pekko.EntityType;
 import java.io.PrintWriter;
@@ -140,11 +140,10 @@ final class ConfigCommand implements Callable<Integer> {
     Duration retention = loaded.node().entities().retention();
     Duration horizon = NodeStorage.offlineHorizon(loaded.raw());
     LifetimeSettings.from(NodeSettings.complete(loaded.raw()), loaded.node())
-        .forEach(
-            (type, settings) ->
-                settings
-                    .consequences(type, now, retention, horizon)
-                    .forEach(it -> out.println("Lifetime: " + it + ".")));
+        .forEach((type, settings) ->
+            settings
+                .consequences(type, now, retention, horizon)
+                .forEach(it -> out.println("Lifetime: " + it + ".")));
   }
 
   /** Returns whether there are none. */

@@ -2,13 +2,13 @@ package dev.converge.node.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.converge.entity.internal.platform.DurableFiles;
+import dev.converge.entity.internal.platform.PrivateFiles;
 import dev.converge.node.cli.common.Addresses;
 import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.cli.transfer.Endpoint;
 import dev.converge.node.cli.transfer.Exporter;
 import dev.converge.node.cli.transfer.FileFormat;
-import dev.converge.entity.internal.platform.DurableFiles;
-import dev.converge.entity.internal.platform.PrivateFiles;
 import java.io.BufferedWriter;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

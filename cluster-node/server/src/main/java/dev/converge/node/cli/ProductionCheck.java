@@ -7,9 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The settings of {@code docs/production.md}, which only a deployment can know. Pure.
- */
+/** The settings of {@code docs/production.md}, which only a deployment can know. Pure. */
 final class ProductionCheck {
   private ProductionCheck() {}
 

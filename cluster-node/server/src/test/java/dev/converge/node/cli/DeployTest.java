@@ -123,11 +123,10 @@ class DeployTest {
         .atMost(Duration.ofSeconds(60))
         .pollInterval(Duration.ofMillis(300))
         .ignoreExceptions()
-        .untilAsserted(
-            () -> {
-              ahead.addAndGet(step.toMillis());
-              assertion.run();
-            });
+        .untilAsserted(() -> {
+          ahead.addAndGet(step.toMillis());
+          assertion.run();
+        });
   }
 
   private static long cents(ConvergeNode node, EntityType<Paid, Paid, Balance> type) {

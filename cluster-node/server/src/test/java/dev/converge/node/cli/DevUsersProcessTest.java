@@ -3,9 +3,9 @@ package dev.converge.node.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.node.testing.Manual;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.cli.local.LocalLayout;
+import dev.converge.node.testing.Manual;
 import dev.converge.node.testing.Requests;
 import dev.converge.node.testing.Waits;
 import java.net.http.HttpRequest;

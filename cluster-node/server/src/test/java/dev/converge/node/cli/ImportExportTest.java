@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.client.ConvergeClient;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.testing.Stock;
 import dev.converge.node.cli.transfer.Workbooks;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
@@ -19,6 +18,7 @@ import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.json.Json;
 import dev.converge.node.testing.Loopback;
 import dev.converge.node.testing.Modes;
+import dev.converge.node.testing.Stock;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
@@ -246,11 +246,10 @@ class ImportExportTest {
     }
     assertThat(lines).hasSize(expected.size());
     assertThat(exported.keySet()).isEqualTo(expected.keySet());
-    expected.forEach(
-        (cart, items) ->
-            assertThat(String.valueOf(exported.get(cart)))
-                .as(cart)
-                .isEqualTo(Json.tree(items).toString()));
+    expected.forEach((cart, items) ->
+        assertThat(String.valueOf(exported.get(cart)))
+            .as(cart)
+            .isEqualTo(Json.tree(items).toString()));
   }
 
   @Test

@@ -43,11 +43,10 @@ class IsolatedBackupTest {
           .startsWith("0 ")
           .contains("of 1 entities");
       await("a backup on the majority's side")
-          .untilAsserted(
-              () ->
-                  assertThat(backUp(cluster, 1, "daily", "--complete"))
-                      .startsWith("0 ")
-                      .contains("of 2 entities"));
+          .untilAsserted(() ->
+              assertThat(backUp(cluster, 1, "daily", "--complete"))
+                  .startsWith("0 ")
+                  .contains("of 2 entities"));
     }
   }
 

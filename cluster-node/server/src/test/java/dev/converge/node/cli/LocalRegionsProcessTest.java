@@ -113,10 +113,9 @@ class LocalRegionsProcessTest {
     await()
         .atMost(LIMIT)
         .ignoreExceptionsInstanceOf(IOException.class)
-        .untilAsserted(
-            () ->
-                assertThat(HTTP.send(request.build(), BodyHandlers.ofString()).body())
-                    .contains("\"state\":{\"value\":" + value + "}"));
+        .untilAsserted(() ->
+            assertThat(HTTP.send(request.build(), BodyHandlers.ofString()).body())
+                .contains("\"state\":{\"value\":" + value + "}"));
   }
 
   private boolean isPostgresRunning() {

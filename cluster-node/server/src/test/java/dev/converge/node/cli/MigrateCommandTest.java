@@ -7,7 +7,6 @@ import com.typesafe.config.ConfigUtil;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.fold.Folded;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.testing.Stock;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.Cart;
@@ -15,9 +14,10 @@ import dev.converge.node.entity.CartEvent;
 import dev.converge.node.entity.DerivedType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.ReadyMadeTypes;
-import dev.converge.node.lifecycle.internal.DataFolderLock;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.lifecycle.internal.DataFolderLock;
 import dev.converge.node.testing.Loopback;
+import dev.converge.node.testing.Stock;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
@@ -148,19 +148,18 @@ class MigrateCommandTest {
     assertThat(out.toString().trim()).isEqualTo("2 entities, 5 events read, 5 new");
     assertThat(migrate("--type", "cart")).isZero();
     assertThat(out.toString().trim()).isEqualTo("2 entities, 5 events read, 0 new");
-    withNode(
-        node -> {
-          EntityAnswer<Cart.State> a = join(cart(node, "a").get());
-          assertThat(a.state().quantities().toString()).isEqualTo("{tea=2}");
-          EntityAnswer<Cart.State> b = join(cart(node, "b").get());
-          assertThat(b.state().quantities().toString()).isEqualTo("{salt=5}");
-          assertThat(b.state().checkedOut()).isTrue();
-          List<Folded<CartEvent>> history = join(cart(node, "a").history(0, 10)).events();
-          assertThat(history)
-              .extracting(folded -> folded.event().time())
-              .containsExactly(time(1), time(2), time(3));
-          join(cart(node, "a").run(new CartEvent.Added("bread", BigInteger.ONE)));
-        });
+    withNode(node -> {
+      EntityAnswer<Cart.State> a = join(cart(node, "a").get());
+      assertThat(a.state().quantities().toString()).isEqualTo("{tea=2}");
+      EntityAnswer<Cart.State> b = join(cart(node, "b").get());
+      assertThat(b.state().quantities().toString()).isEqualTo("{salt=5}");
+      assertThat(b.state().checkedOut()).isTrue();
+      List<Folded<CartEvent>> history = join(cart(node, "a").history(0, 10)).events();
+      assertThat(history)
+          .extracting(folded -> folded.event().time())
+          .containsExactly(time(1), time(2), time(3));
+      join(cart(node, "a").run(new CartEvent.Added("bread", BigInteger.ONE)));
+    });
     // The old application ran on, and so did the node: old events cannot come before new ones.
     old("cart|a", 4, "{'event':'added','item':'late','quantity':1}");
     assertThat(migrate("--type", "cart")).isEqualTo(1);
@@ -243,10 +242,8 @@ class MigrateCommandTest {
     plugin(MigrationAdapter.class, OnePiece.class);
     assertThat(migrate("--type", "stock")).as(err::toString).isZero();
 
-    withNode(
-        node ->
-            assertThat(join(node.entities().get(Stock.TYPE, "a").get()).state().pieces())
-                .isEqualTo(6));
+    withNode(node ->
+        assertThat(join(node.entities().get(Stock.TYPE, "a").get()).state().pieces()).isEqualTo(6));
   }
 
   @Test

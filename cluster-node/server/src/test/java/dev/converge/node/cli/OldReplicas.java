@@ -70,9 +70,8 @@ final class OldReplicas implements AutoCloseable {
 
     SortedMap<String, Long> quantities() {
       SortedMap<String, Long> sums = new TreeMap<>();
-      added.forEach(
-          (key, count) ->
-              sums.merge(key.split(" ")[0], count - removed.getOrDefault(key, 0L), Long::sum));
+      added.forEach((key, count) ->
+          sums.merge(key.split(" ")[0], count - removed.getOrDefault(key, 0L), Long::sum));
       sums.values().removeIf(sum -> sum == 0);
       return sums;
     }
@@ -132,10 +131,10 @@ final class OldReplicas implements AutoCloseable {
               .withFallback(
                   ConfigFactory.parseString(
                       """
-                  %1$s { profile = "slick.jdbc.H2Profile$", db { driver = org.h2.Driver, url = "%2$s", numThreads = 2, maxConnections = 2, minConnections = 1 } }
-                  journal-%3$s.use-shared-db = %3$s
-                  query-%3$s { use-shared-db = %3$s, write-plugin = journal-%3$s, refresh-interval = 100ms }
-                  """
+                      %1$s { profile = "slick.jdbc.H2Profile$", db { driver = org.h2.Driver, url = "%2$s", numThreads = 2, maxConnections = 2, minConnections = 1 } }
+                      journal-%3$s.use-shared-db = %3$s
+                      query-%3$s { use-shared-db = %3$s, write-plugin = journal-%3$s, refresh-interval = 100ms }
+                      """
                           .formatted(database, url(name), name)))
               .withFallback(defaults.getConfig("jdbc-journal").atKey("journal-" + name))
               .withFallback(defaults.getConfig("jdbc-read-journal").atKey("query-" + name));

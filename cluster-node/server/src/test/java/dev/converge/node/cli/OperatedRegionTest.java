@@ -97,25 +97,24 @@ class OperatedRegionTest {
     Described api = new Described(get(1, "/v1/openapi.json"));
     List<String> hosts = actualHosts();
     for (int worker : List.of(1, 2)) {
-      eventually(
-          () -> {
-            JsonNode region = get(worker, "/v1/region");
-            api.check("GET", "/v1/region", 200, region);
-            assertThat(region.findValuesAsText("host")).isEqualTo(hosts);
-            assertThat(region.findValuesAsText("http"))
-                .containsExactly(eu.http(1).getAuthority(), eu.http(2).getAuthority());
-            assertThat(region.at("/regions/0/region").asText()).isEqualTo("us");
-            assertThat(region.at("/regions/0/linkedPartitions").asInt()).isEqualTo(COUNT);
+      eventually(() -> {
+        JsonNode region = get(worker, "/v1/region");
+        api.check("GET", "/v1/region", 200, region);
+        assertThat(region.findValuesAsText("host")).isEqualTo(hosts);
+        assertThat(region.findValuesAsText("http"))
+            .containsExactly(eu.http(1).getAuthority(), eu.http(2).getAuthority());
+        assertThat(region.at("/regions/0/region").asText()).isEqualTo("us");
+        assertThat(region.at("/regions/0/linkedPartitions").asInt()).isEqualTo(COUNT);
 
-            JsonNode status = get(worker, "/v1/status");
-            api.check("GET", "/v1/status", 200, status);
-            assertThat(status.path("worker").asText()).isEqualTo("eu-" + worker);
-            assertThat(status.findValuesAsText("host")).isEqualTo(hosts);
-            assertThat(status.findValuesAsText("kind")).isEmpty();
-            assertThat(status.path("peers").findValuesAsText("node")).containsExactly("us");
-            assertThat(get(worker, "/v1/replicas").path("partitions").findValuesAsText("phase"))
-                .containsExactly("active", "active", "active", "active");
-          });
+        JsonNode status = get(worker, "/v1/status");
+        api.check("GET", "/v1/status", 200, status);
+        assertThat(status.path("worker").asText()).isEqualTo("eu-" + worker);
+        assertThat(status.findValuesAsText("host")).isEqualTo(hosts);
+        assertThat(status.findValuesAsText("kind")).isEmpty();
+        assertThat(status.path("peers").findValuesAsText("node")).containsExactly("us");
+        assertThat(get(worker, "/v1/replicas").path("partitions").findValuesAsText("phase"))
+            .containsExactly("active", "active", "active", "active");
+      });
     }
   }
 
@@ -124,29 +123,27 @@ class OperatedRegionTest {
   void aWorkerHasSeriesOnlyForItsOwnPartitions() {
     String own = "{partition=\"" + actualHosts().indexOf("eu-1") + "\"}";
     String other = "{partition=\"" + actualHosts().indexOf("eu-2") + "\"}";
-    eventually(
-        () -> {
-          PrometheusText text = PrometheusText.of(send(1, "GET", "/metrics", "").body());
-          assertThat(text.complaints()).isEmpty();
-          assertThat(text.types().keySet()).containsAll(MonitoringFiles.regionMetrics());
-          assertThat(text.samples())
-              .containsEntry("converge_region_workers{region=\"eu\",state=\"up\"}", 2.0)
-              .containsEntry("converge_region_partitions{region=\"eu\",state=\"remote\"}", 2.0)
-              .containsEntry("converge_partition_accepts_writes" + own, 1.0)
-              .doesNotContainKey("converge_partition_accepts_writes" + other);
-        });
+    eventually(() -> {
+      PrometheusText text = PrometheusText.of(send(1, "GET", "/metrics", "").body());
+      assertThat(text.complaints()).isEmpty();
+      assertThat(text.types().keySet()).containsAll(MonitoringFiles.regionMetrics());
+      assertThat(text.samples())
+          .containsEntry("converge_region_workers{region=\"eu\",state=\"up\"}", 2.0)
+          .containsEntry("converge_region_partitions{region=\"eu\",state=\"remote\"}", 2.0)
+          .containsEntry("converge_partition_accepts_writes" + own, 1.0)
+          .doesNotContainKey("converge_partition_accepts_writes" + other);
+    });
   }
 
   @Test
   @Order(3)
   void theStatusCommandShowsTheRegionOnceWithItsWorkers() {
-    eventually(
-        () -> {
-          String out = status(eu.http(1), eu.http(2));
-          assertThat(out).containsPattern("eu +eu-2 +up +127.0.0.1").endsWith("exit 0");
-          assertThat(out.lines().filter(line -> line.matches("\\d +eu +eu-\\d .*")).toList())
-              .hasSize(COUNT);
-        });
+    eventually(() -> {
+      String out = status(eu.http(1), eu.http(2));
+      assertThat(out).containsPattern("eu +eu-2 +up +127.0.0.1").endsWith("exit 0");
+      assertThat(out.lines().filter(line -> line.matches("\\d +eu +eu-\\d .*")).toList())
+          .hasSize(COUNT);
+    });
   }
 
   @Test
@@ -178,11 +175,10 @@ class OperatedRegionTest {
 
     eventually(
         () -> assertThat(send(1, "POST", "/v1/replicas/restore", "").statusCode()).isEqualTo(202));
-    eventually(
-        () ->
-            assertThat(get(2, "/v1/replicas").path("partitions").findValuesAsText("phase"))
-                .hasSize(COUNT)
-                .containsOnly("joining"));
+    eventually(() ->
+        assertThat(get(2, "/v1/replicas").path("partitions").findValuesAsText("phase"))
+            .hasSize(COUNT)
+            .containsOnly("joining"));
     // One region of two is no majority, so it does not retire the former incarnations by itself.
     assertThat(
             Requests.text(
@@ -190,19 +186,17 @@ class OperatedRegionTest {
                 .statusCode())
         .isEqualTo(200);
 
-    eventually(
-        () -> {
-          assertThat(ownIncarnations()).hasSize(COUNT).doesNotContainAnyElementsOf(before);
-          assertThat(get(2, "/v1/replicas").path("phase").asText()).isEqualTo("active");
-        });
+    eventually(() -> {
+      assertThat(ownIncarnations()).hasSize(COUNT).doesNotContainAnyElementsOf(before);
+      assertThat(get(2, "/v1/replicas").path("phase").asText()).isEqualTo("active");
+    });
     eu.awaitBalanced();
-    eventually(
-        () -> {
-          for (String counter : counters) {
-            assertThat(get(2, counter).at("/state/value").asInt()).as(counter).isEqualTo(3);
-          }
-          assertThat(get(2, "/v1/data/kept").path("value").asInt()).isEqualTo(5);
-        });
+    eventually(() -> {
+      for (String counter : counters) {
+        assertThat(get(2, counter).at("/state/value").asInt()).as(counter).isEqualTo(3);
+      }
+      assertThat(get(2, "/v1/data/kept").path("value").asInt()).isEqualTo(5);
+    });
   }
 
   private static List<String> ownIncarnations() throws Exception {
@@ -223,10 +217,9 @@ class OperatedRegionTest {
 
     eventually(() -> assertThat(retire(1, "'us'")).isEqualTo(200));
 
-    eventually(
-        () ->
-            assertThat(get(2, "/v1/replicas").path("partitions").findValuesAsText("node"))
-                .containsExactly("eu", "eu", "eu", "eu"));
+    eventually(() ->
+        assertThat(get(2, "/v1/replicas").path("partitions").findValuesAsText("node"))
+            .containsExactly("eu", "eu", "eu", "eu"));
     assertThat(retire(2, "'us'")).as("a repetition on another worker").isEqualTo(200);
   }
 
@@ -240,15 +233,14 @@ class OperatedRegionTest {
   void drainingStopsOneWorkerAndTheOtherTakesItsPartitions() throws Exception {
     assertThat(send(1, "POST", "/v1/drain", "").statusCode()).isEqualTo(202);
 
-    eventually(
-        () -> {
-          JsonNode region = get(2, "/v1/region");
-          assertThat(region.findValuesAsText("worker")).containsExactly("eu-2");
-          assertThat(region.findValuesAsText("host")).hasSize(COUNT).containsOnly("eu-2");
-          JsonNode status = get(2, "/v1/status");
-          assertThat(status.path("ready").asBoolean()).isTrue();
-          assertThat(status.findValuesAsText("open")).hasSize(COUNT).containsOnly("true");
-        });
+    eventually(() -> {
+      JsonNode region = get(2, "/v1/region");
+      assertThat(region.findValuesAsText("worker")).containsExactly("eu-2");
+      assertThat(region.findValuesAsText("host")).hasSize(COUNT).containsOnly("eu-2");
+      JsonNode status = get(2, "/v1/status");
+      assertThat(status.path("ready").asBoolean()).isTrue();
+      assertThat(status.findValuesAsText("open")).hasSize(COUNT).containsOnly("true");
+    });
     await().atMost(LIMIT).until(() -> eu.node(1).terminated().toCompletableFuture().isDone());
     assertThat(status(eu.http(1), eu.http(2))).contains("is unreachable").endsWith("exit 1");
   }

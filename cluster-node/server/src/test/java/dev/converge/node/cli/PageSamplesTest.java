@@ -86,14 +86,12 @@ class PageSamplesTest {
     Pattern.compile("converge (.*)\n((?:#.*\n)*)")
         .matcher(script)
         .results()
-        .forEach(
-            command -> {
-              String output = converge((command.group(1) + " --url " + url).split(" "));
-              if (!command.group(2).isEmpty()) {
-                assertThat(output)
-                    .isEqualToNormalizingWhitespace(command.group(2).replace("# ", ""));
-              }
-            });
+        .forEach(command -> {
+          String output = converge((command.group(1) + " --url " + url).split(" "));
+          if (!command.group(2).isEmpty()) {
+            assertThat(output).isEqualToNormalizingWhitespace(command.group(2).replace("# ", ""));
+          }
+        });
   }
 
   private String shell(String script) throws IOException, InterruptedException {

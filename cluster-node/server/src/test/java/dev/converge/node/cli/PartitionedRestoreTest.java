@@ -157,12 +157,11 @@ class PartitionedRestoreTest {
       awaitCounters(node, AT_BACKUP);
       awaitStore(node);
       await("all partitions of the node have joined")
-          .untilAsserted(
-              () -> {
-                assertThat(readInSession(node, ACTIVE, keptToken)).isEqualTo(200);
-                assertThat(readInSession(node, ACTIVE, lostToken)).isEqualTo(410);
-                assertThat(readInSession(node, LOST, lostTokenOfEmptyPartition)).isEqualTo(410);
-              });
+          .untilAsserted(() -> {
+            assertThat(readInSession(node, ACTIVE, keptToken)).isEqualTo(200);
+            assertThat(readInSession(node, ACTIVE, lostToken)).isEqualTo(410);
+            assertThat(readInSession(node, LOST, lostTokenOfEmptyPartition)).isEqualTo(410);
+          });
     }
     for (String id : List.of(COMPACTED, LOST)) {
       await("a write to " + id).untilAsserted(() -> assertThat(post(1, id)).isEqualTo(200));
@@ -356,11 +355,11 @@ class PartitionedRestoreTest {
     String text =
         Loopback.settings(named(name, node), folder.resolve(name))
             + """
-              converge {
-                partitions.count = 4
-                %s
-              }
-              """
+            converge {
+              partitions.count = 4
+              %s
+            }
+            """
                 .formatted(more);
     return Files.writeString(folder.resolve(name + ".conf"), text);
   }
@@ -392,16 +391,14 @@ class PartitionedRestoreTest {
   }
 
   private void awaitCounters(int node, Map<String, Integer> expected) {
-    expected.forEach(
-        (id, value) ->
-            await("the value of " + id)
-                .untilAsserted(
-                    () -> {
-                      String body = send(request(node, "/v1/entities/counter/" + id)).body();
-                      assertThat(Json.read(body.getBytes(UTF_8)).at("/state/value").asText())
-                          .as("%s", body)
-                          .isEqualTo(value.toString());
-                    }));
+    expected.forEach((id, value) ->
+        await("the value of " + id)
+            .untilAsserted(() -> {
+              String body = send(request(node, "/v1/entities/counter/" + id)).body();
+              assertThat(Json.read(body.getBytes(UTF_8)).at("/state/value").asText())
+                  .as("%s", body)
+                  .isEqualTo(value.toString());
+            }));
   }
 
   private void awaitStore(int node) {

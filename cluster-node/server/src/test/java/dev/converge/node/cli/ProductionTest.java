@@ -155,10 +155,9 @@ class ProductionTest {
   private static <T> void sideBySide(List<T> items, Consumer<T> action) {
     CompletableFuture.allOf(
             items.stream()
-                .map(
-                    item ->
-                        CompletableFuture.runAsync(
-                            () -> action.accept(item), task -> new Thread(task).start()))
+                .map(item ->
+                    CompletableFuture.runAsync(
+                        () -> action.accept(item), task -> new Thread(task).start()))
                 .toArray(CompletableFuture<?>[]::new))
         .join();
   }

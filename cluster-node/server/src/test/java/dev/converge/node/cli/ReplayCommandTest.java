@@ -77,16 +77,16 @@ class ReplayCommandTest {
       delimiter = '|',
       textBlock =
           """
-      "c":\\{"command":"replace" | "c":{"command":"patch" | 2 to note/tour
-      "is":"applied","place":"[^"]*" | "is":"refused","rule":"command" | recorded  refused
-      "is":"refused" | "is":"applied","place":"AQA" | not in the journal
-      \\{"end".* | '' | is truncated after line
-      \\{"lsn".* | '' | is missing events of "cart/tour"
-      "event":".... | "event":" | ': line '
-      "version":1 | "version":3 | version 3, but this release reads only up to version 2
-      "type":"cart","id" | "type":"boat","id" | unknown entity type "boat"
-      (?s)\\{"device".*(?=\\{"end") | '' | nothing to compare
-      """)
+          "c":\\{"command":"replace" | "c":{"command":"patch" | 2 to note/tour
+          "is":"applied","place":"[^"]*" | "is":"refused","rule":"command" | recorded  refused
+          "is":"refused" | "is":"applied","place":"AQA" | not in the journal
+          \\{"end".* | '' | is truncated after line
+          \\{"lsn".* | '' | is missing events of "cart/tour"
+          "event":".... | "event":" | ': line '
+          "version":1 | "version":3 | version 3, but this release reads only up to version 2
+          "type":"cart","id" | "type":"boat","id" | unknown entity type "boat"
+          (?s)\\{"device".*(?=\\{"end") | '' | nothing to compare
+          """)
   void aChangedOrDamagedRecordingIsExitCodeOneWithTheReason(
       String pattern, String replacement, String reason) throws IOException {
     assertThat(replay(text -> text.replaceFirst(pattern, replacement), "field-merge")).isEqualTo(1);

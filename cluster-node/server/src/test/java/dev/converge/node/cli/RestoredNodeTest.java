@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -15,7 +16,6 @@ import dev.converge.node.testing.Loopback;
 import dev.converge.node.testing.Requests;
 import dev.converge.node.testkit.internal.NodeGroup;
 import dev.converge.replica.journal.JournalDatabase;
-import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
 import java.io.IOException;
@@ -116,13 +116,12 @@ class RestoredNodeTest {
 
   /** Counts until it is told to stop. */
   private Future<?> load(ExecutorService threads, AtomicBoolean stopped) {
-    return threads.submit(
-        () -> {
-          for (int i = 0; !stopped.get(); i++) {
-            post(0, "/v1/entities/counter/c" + i % COUNTERS, "{'command': 'increment'}");
-          }
-          return null;
-        });
+    return threads.submit(() -> {
+      for (int i = 0; !stopped.get(); i++) {
+        post(0, "/v1/entities/counter/c" + i % COUNTERS, "{'command': 'increment'}");
+      }
+      return null;
+    });
   }
 
   /** What the counters are when the log ends before its first event that is later. */

@@ -17,6 +17,8 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ContentHash;
+import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.DatabaseConfig;
@@ -31,8 +33,6 @@ import dev.converge.node.testing.Loopback;
 import dev.converge.node.testkit.internal.NodeGroup;
 import dev.converge.replica.journal.history.JournalArchive;
 import dev.converge.replica.partition.PartitionLayout;
-import dev.converge.entity.internal.types.EventRecord;
-import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.wire.Erased;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LogEntry;
@@ -132,11 +132,10 @@ class SplitRestoreTest {
           List.of(start(north, 0), start(config("south", 1, 4, peer("north", 0)), 1))) {
         await("the restored data").untilAsserted(() -> assertRestored(api));
         await("the feed")
-            .untilAsserted(
-                () ->
-                    assertThat(fedIds(api, ""))
-                        .containsSubsequence(IDS)
-                        .containsOnlyOnceElementsOf(PARTS));
+            .untilAsserted(() ->
+                assertThat(fedIds(api, ""))
+                    .containsSubsequence(IDS)
+                    .containsOnlyOnceElementsOf(PARTS));
         assertPartsAreFedByPartition(api);
         assertThat(api.get("/v1/feed?from=" + feedCursor).expect(410).text()).contains("split");
       }
@@ -236,11 +235,8 @@ class SplitRestoreTest {
     }
 
     await("erasure from the archives")
-        .untilAsserted(
-            () ->
-                assertThat(archivedIds(directories))
-                    .hasSameElementsAs(kept)
-                    .hasSize(3 * kept.size()));
+        .untilAsserted(() ->
+            assertThat(archivedIds(directories)).hasSameElementsAs(kept).hasSize(3 * kept.size()));
   }
 
   private static LogRow archivedRow(String id) {
@@ -321,13 +317,13 @@ class SplitRestoreTest {
     String text =
         Loopback.settings(named(name, node), folder.resolve(name))
             + """
-              converge {
-                node.drain-time = 0s
-                partitions.count = %s
-                documents.contract.resolver = manual
-                %s
-              }
-              """
+            converge {
+              node.drain-time = 0s
+              partitions.count = %s
+              documents.contract.resolver = manual
+              %s
+            }
+            """
                 .formatted(partitions, more);
     return Files.writeString(folder.resolve(name + ".conf"), text);
   }

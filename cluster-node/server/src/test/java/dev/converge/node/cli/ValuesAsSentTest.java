@@ -16,6 +16,7 @@ import dev.converge.client.Queued;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.entity.internal.StoredStates;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Json;
 import dev.converge.node.testing.NodeFixture;
@@ -23,7 +24,6 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityTestKit;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.entity.internal.StoredStates;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.nio.file.Files;
@@ -225,14 +225,13 @@ class ValuesAsSentTest {
 
   @Test
   void inJavaAndAcrossARestart() throws Exception {
-    each(
-        i ->
-            NODE.node()
-                .entities()
-                .get(WITNESS, "java" + i)
-                .run(NOTES.get(i))
-                .toCompletableFuture()
-                .join());
+    each(i ->
+        NODE.node()
+            .entities()
+            .get(WITNESS, "java" + i)
+            .run(NOTES.get(i))
+            .toCompletableFuture()
+            .join());
     NODE.start(folder.resolve("node"));
     assertArrived("witness", "java");
   }
@@ -282,11 +281,10 @@ class ValuesAsSentTest {
         EdgeConfig.in(folder.resolve("phone").toFile()).gateway(NODE.url()).type(SERVED);
     try (EdgeClient phone = EdgeClient.open(config)) {
       phone.pause();
-      each(
-          i ->
-              phone
-                  .entity("witness", "phone" + i)
-                  .write(((ObjectNode) Json.tree(fields(i))).put("command", "note")));
+      each(i ->
+          phone
+              .entity("witness", "phone" + i)
+              .write(((ObjectNode) Json.tree(fields(i))).put("command", "note")));
     }
     try (EdgeClient phone = EdgeClient.open(config)) {
       assertThat(phone.sync().join().error()).isNull();
@@ -327,14 +325,11 @@ class ValuesAsSentTest {
     if (format.equals("csv")) {
       rows.add("id,command," + String.join(",", fields(0).keySet()));
       rows.addAll(
-          each(
-              i ->
-                  format
-                      + i
-                      + ",note,"
-                      + fields(i).values().stream()
-                          .map(ValuesAsSentTest::cell)
-                          .collect(joining(","))));
+          each(i ->
+              format
+                  + i
+                  + ",note,"
+                  + fields(i).values().stream().map(ValuesAsSentTest::cell).collect(joining(","))));
     } else {
       rows.addAll(each(i -> body(i).put("id", format + i).toString()));
     }

@@ -14,7 +14,6 @@ import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.testing.ListPages;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.cluster.internal.HttpCalls;
@@ -30,6 +29,7 @@ import dev.converge.node.config.internal.PartitionSettings;
 import dev.converge.node.config.internal.RegionSettings;
 import dev.converge.node.features.OfflineRestore;
 import dev.converge.node.json.Json;
+import dev.converge.node.testing.ListPages;
 import dev.converge.node.testing.Requests.Response;
 import dev.converge.node.testkit.internal.NodeGroup;
 import dev.converge.pekko.EntityType;
@@ -154,12 +154,11 @@ public final class ClockedCluster implements AutoCloseable {
             node, n -> new Storage(folder.resolve("data-" + names.addAndGet(1)), databases.get()));
     Map<String, DocumentTypeConfig> documents = new TreeMap<>();
     Map.of("note", Resolver.FIELD_MERGE, "contract", Resolver.MANUAL, "offer", deployment.offers())
-        .forEach(
-            (type, resolver) ->
-                documents.put(
-                    type,
-                    new DocumentTypeConfig(
-                        resolver, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE)));
+        .forEach((type, resolver) ->
+            documents.put(
+                type,
+                new DocumentTypeConfig(
+                    resolver, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE)));
     moreDocuments.forEach(type -> documents.put(type, documents.get("note")));
     if (accounts.isPresent()) {
       Map.of(
@@ -173,12 +172,11 @@ public final class ClockedCluster implements AutoCloseable {
               OnCreateCreate.MERGE,
               "page",
               OnCreateCreate.MERGE)
-          .forEach(
-              (type, creation) ->
-                  documents.put(
-                      type,
-                      new DocumentTypeConfig(
-                          Resolver.FIELD_MERGE, OnDeleteUpdate.DELETE_WINS, creation)));
+          .forEach((type, creation) ->
+              documents.put(
+                  type,
+                  new DocumentTypeConfig(
+                      Resolver.FIELD_MERGE, OnDeleteUpdate.DELETE_WINS, creation)));
     }
     return group
         .config(node)
@@ -202,12 +200,11 @@ public final class ClockedCluster implements AutoCloseable {
     for (int node : nodes) {
       await(name(node) + " is a member")
           .ignoreExceptionsMatching(error -> restartsNodes)
-          .untilAsserted(
-              () -> {
-                JsonNode replicas = get(node, "/v1/replicas").body();
-                assertThat(replicas.path("phase").asText()).as("%s", replicas).isEqualTo("active");
-                assertThat(replicas.path("refusesWrites").isNull()).as("%s", replicas).isTrue();
-              });
+          .untilAsserted(() -> {
+            JsonNode replicas = get(node, "/v1/replicas").body();
+            assertThat(replicas.path("phase").asText()).as("%s", replicas).isEqualTo("active");
+            assertThat(replicas.path("refusesWrites").isNull()).as("%s", replicas).isTrue();
+          });
     }
     replicate();
   }
@@ -240,17 +237,15 @@ public final class ClockedCluster implements AutoCloseable {
         if (restartsNodes) {
           started
               .over()
-              .thenRun(
-                  () ->
-                      inThread(
-                          () -> {
-                            synchronized (restartLock(node)) {
-                              started.stop();
-                              if (group.find(node).orElse(null) == started) {
-                                launch(node, config, deployment);
-                              }
-                            }
-                          }));
+              .thenRun(() ->
+                  inThread(() -> {
+                    synchronized (restartLock(node)) {
+                      started.stop();
+                      if (group.find(node).orElse(null) == started) {
+                        launch(node, config, deployment);
+                      }
+                    }
+                  }));
         }
       } else {
         group.add(node, builder.apply(config).settings(regions.get().settings(config)).start());
@@ -511,16 +506,15 @@ public final class ClockedCluster implements AutoCloseable {
   /** Runs an all-or-nothing batch, given the command for each entity. */
   Response writeTogether(int node, Map<String, JsonNode> commands) {
     ObjectNode batch = Json.object();
-    commands.forEach(
-        (entity, command) -> {
-          String[] name = entity.split("/", 2);
-          batch
-              .withArray("commands")
-              .addObject()
-              .put("type", name[0])
-              .put("id", name[1])
-              .set("body", command);
-        });
+    commands.forEach((entity, command) -> {
+      String[] name = entity.split("/", 2);
+      batch
+          .withArray("commands")
+          .addObject()
+          .put("type", name[0])
+          .put("id", name[1])
+          .set("body", command);
+    });
     return post(node, "/v1/batch", batch, "");
   }
 
@@ -581,10 +575,9 @@ public final class ClockedCluster implements AutoCloseable {
    */
   public void awaitRelease(int node) {
     await("release of events at " + name(node))
-        .until(
-            () ->
-                Stream.concat(Stream.of(node(node)), regions.flatMap(it -> it.of(node)).stream())
-                    .allMatch(it -> it.entities().status().notSettled() == 0));
+        .until(() ->
+            Stream.concat(Stream.of(node(node)), regions.flatMap(it -> it.of(node)).stream())
+                .allMatch(it -> it.entities().status().notSettled() == 0));
   }
 
   /** Lets time pass in a few steps, with an unrelated write in each. */
@@ -609,14 +602,13 @@ public final class ClockedCluster implements AutoCloseable {
   public void awaitCompaction(int node, String entity) {
     await("compaction of " + entity + " at " + name(node))
         .pollInterval(Duration.ofMillis(100))
-        .until(
-            () -> {
-              boolean isCompacted = isCompacted(node, entity);
-              if (!isCompacted) {
-                pass(Duration.ofMinutes(10));
-              }
-              return isCompacted;
-            });
+        .until(() -> {
+          boolean isCompacted = isCompacted(node, entity);
+          if (!isCompacted) {
+            pass(Duration.ofMinutes(10));
+          }
+          return isCompacted;
+        });
   }
 
   /** Asks the journal through an export, since the history may be served from memory. */

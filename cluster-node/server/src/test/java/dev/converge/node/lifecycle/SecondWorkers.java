@@ -62,10 +62,9 @@ final class SecondWorkers {
         builder.apply(config).settings(name.withFallback(settings(first))).start();
     running.put(region, worker);
     Waits.await(worker.name() + " has its share")
-        .until(
-            () ->
-                worker.hostedPartitions().size() == PARTITIONS / 2
-                    && worker.unavailablePartitions().isEmpty());
+        .until(() ->
+            worker.hostedPartitions().size() == PARTITIONS / 2
+                && worker.unavailablePartitions().isEmpty());
   }
 
   Optional<ConvergeNode> of(int region) {

@@ -69,21 +69,19 @@ public final class PrometheusText {
 
   private void histograms() {
     Map<String, Double> last = new LinkedHashMap<>();
-    samples.forEach(
-        (series, value) -> {
-          if (series.contains("_bucket{")) {
-            String rest =
-                series
-                    .replaceAll(",?le=\"[^\"]*\"", "")
-                    .replace("_bucket{", "_count{")
-                    .replace("{}", "");
-            Double before = last.put(rest, value);
-            require(before == null || before <= value, "buckets do not grow: " + series);
-          }
-        });
-    last.forEach(
-        (series, value) ->
-            require(value.equals(samples.get(series)), "its buckets end with " + value + series));
+    samples.forEach((series, value) -> {
+      if (series.contains("_bucket{")) {
+        String rest =
+            series
+                .replaceAll(",?le=\"[^\"]*\"", "")
+                .replace("_bucket{", "_count{")
+                .replace("{}", "");
+        Double before = last.put(rest, value);
+        require(before == null || before <= value, "buckets do not grow: " + series);
+      }
+    });
+    last.forEach((series, value) ->
+        require(value.equals(samples.get(series)), "its buckets end with " + value + series));
   }
 
   private void require(boolean is, String complaint) {

@@ -44,23 +44,21 @@ public final class Promtool {
     AtomicReference<Map<String, Double>> scrape = new AtomicReference<>(Map.of());
     await("the alarms " + List.of(kinds))
         .ignoreExceptions()
-        .untilAsserted(
-            () -> {
-              scrape.set(alarms(node));
-              assertThat(scrape.get())
-                  .containsKeys(
-                      Stream.of(kinds)
-                          .map(kind -> "converge_alarms{kind=\"" + kind + "\"}")
-                          .toArray(String[]::new));
-            });
+        .untilAsserted(() -> {
+          scrape.set(alarms(node));
+          assertThat(scrape.get())
+              .containsKeys(
+                  Stream.of(kinds)
+                      .map(kind -> "converge_alarms{kind=\"" + kind + "\"}")
+                      .toArray(String[]::new));
+        });
     StringBuilder test = new StringBuilder();
     test.append("rule_files: [ '" + MonitoringFiles.RULES.toAbsolutePath() + "' ]\n");
     test.append("tests:\n- interval: 1m\n  input_series:\n");
     scrape
         .get()
-        .forEach(
-            (series, value) ->
-                test.append("  - { series: '" + series + "', values: '" + value + "x10' }\n"));
+        .forEach((series, value) ->
+            test.append("  - { series: '" + series + "', values: '" + value + "x10' }\n"));
     test.append("  promql_expr_test:\n");
     for (String kind : kinds) {
       test.append("  - eval_time: 6m\n    exp_samples: [ { labels: '{}', value: 1 } ]\n");

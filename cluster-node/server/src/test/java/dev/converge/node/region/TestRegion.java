@@ -205,17 +205,16 @@ public final class TestRegion implements AutoCloseable {
     await()
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(20))
-        .untilAsserted(
-            () -> {
-              IntSummaryStatistics shares =
-                  running.keySet().stream()
-                      .mapToInt(it -> partitions(it).open().size())
-                      .summaryStatistics();
-              assertThat(shares.getSum()).as("open partitions").isEqualTo(layout.count());
-              assertThat(shares.getMax() - shares.getMin()).as("imbalance").isLessThanOrEqualTo(1);
-              running.values().forEach(node -> assertThat(node.notReadyCause()).isEmpty());
-              running.values().forEach(node -> assertThat(node.unavailablePartitions()).isEmpty());
-            });
+        .untilAsserted(() -> {
+          IntSummaryStatistics shares =
+              running.keySet().stream()
+                  .mapToInt(it -> partitions(it).open().size())
+                  .summaryStatistics();
+          assertThat(shares.getSum()).as("open partitions").isEqualTo(layout.count());
+          assertThat(shares.getMax() - shares.getMin()).as("imbalance").isLessThanOrEqualTo(1);
+          running.values().forEach(node -> assertThat(node.notReadyCause()).isEmpty());
+          running.values().forEach(node -> assertThat(node.unavailablePartitions()).isEmpty());
+        });
   }
 
   /** Returns the worker that hosts a partition now. */

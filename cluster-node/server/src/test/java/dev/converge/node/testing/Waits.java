@@ -32,10 +32,8 @@ public final class Waits {
   /** Runs each client on a thread of its own, and waits for all. */
   public static void inParallel(int clients, IntConsumer client) {
     IntStream.range(0, clients)
-        .mapToObj(
-            it ->
-                CompletableFuture.runAsync(
-                    () -> client.accept(it), task -> new Thread(task).start()))
+        .mapToObj(it ->
+            CompletableFuture.runAsync(() -> client.accept(it), task -> new Thread(task).start()))
         .toList()
         .forEach(Waits::done);
   }

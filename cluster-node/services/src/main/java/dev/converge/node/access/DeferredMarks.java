@@ -36,9 +36,7 @@ final class DeferredMarks {
     steps.add(step);
     for (Map.Entry<String, Set<String>> entity : changed.entrySet()) {
       for (String group : entity.getValue()) {
-        entries
-            .computeIfAbsent(group, _ -> new ConcurrentHashMap<>())
-            .put(entity.getKey(), step);
+        entries.computeIfAbsent(group, _ -> new ConcurrentHashMap<>()).put(entity.getKey(), step);
         size++;
       }
     }
@@ -50,12 +48,11 @@ final class DeferredMarks {
     for (String group : groups) {
       entries
           .getOrDefault(group, Map.of())
-          .forEach(
-              (key, step) -> {
-                if (!position.covers(step.upTo()) && want.has(key)) {
-                  found.add(key);
-                }
-              });
+          .forEach((key, step) -> {
+            if (!position.covers(step.upTo()) && want.has(key)) {
+              found.add(key);
+            }
+          });
     }
     return found;
   }

@@ -1,11 +1,11 @@
 package dev.converge.node.access;
 
 import dev.converge.entity.internal.builtin.Document.Status;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.AccessRules.Parent;
 import dev.converge.node.security.access.Chain.Link;
 import dev.converge.pekko.SessionToken;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -70,20 +70,19 @@ public final class Families {
   /** Returns the deleted documents that have {@link #cascading} children. */
   public Page deletedParents(String after) {
     List<String> types = rules.types().stream().filter(this::cascades).toList();
-    return follower.read(
-        reads -> {
-          List<Link> deleted = reads.links().deleted(after, PAGE);
-          List<String> keys = new ArrayList<>();
-          for (Link parent : deleted) {
-            for (String type : types) {
-              if (reads.links().hasLiveChild(parent.key(), Keys.key(type, ""))) {
-                keys.add(parent.key());
-                break;
-              }
-            }
+    return follower.read(reads -> {
+      List<Link> deleted = reads.links().deleted(after, PAGE);
+      List<String> keys = new ArrayList<>();
+      for (Link parent : deleted) {
+        for (String type : types) {
+          if (reads.links().hasLiveChild(parent.key(), Keys.key(type, ""))) {
+            keys.add(parent.key());
+            break;
           }
-          return page(deleted, keys);
-        });
+        }
+      }
+      return page(deleted, keys);
+    });
   }
 
   /** Returns whether a type's entities are deleted with their parents. */

@@ -48,11 +48,8 @@ public final class GroupCheck {
 
   /** Runs a read with the present groups, {@linkplain #confirm confirmed} and repeated. */
   public <T> CompletionStage<T> around(Function<User, CompletionStage<T>> read) {
-    return repeated(
-        () ->
-            groups
-                .get()
-                .thenCompose(user -> confirm(user, Failures.attempt(() -> read.apply(user)))));
+    return repeated(() ->
+        groups.get().thenCompose(user -> confirm(user, Failures.attempt(() -> read.apply(user)))));
   }
 
   /** Starts a read again, a few times, if it fails with {@link AccessLostException}. */
@@ -60,11 +57,10 @@ public final class GroupCheck {
     CompletionStage<T> result = read.get();
     for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
       result =
-          result.exceptionallyCompose(
-              error ->
-                  Failures.cause(error) instanceof AccessLostException
-                      ? read.get()
-                      : CompletableFuture.failedFuture(error));
+          result.exceptionallyCompose(error ->
+              Failures.cause(error) instanceof AccessLostException
+                  ? read.get()
+                  : CompletableFuture.failedFuture(error));
     }
     return result;
   }

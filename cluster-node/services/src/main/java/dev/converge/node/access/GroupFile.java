@@ -145,18 +145,17 @@ final class GroupFile implements AutoCloseable {
             Stream.concat(TABLES.stream(), SortKeys.TABLES.stream()).toList(),
             group);
     try {
-      tables.write(
-          connection -> {
-            try (StatementCache sql = new StatementCache(connection)) {
-              resume(sql);
-              sql.update("DELETE FROM progress"); // its key is the format, which may change
-              GroupWrites writes = new GroupWrites(sql, 0, new GroupChanges(), marked);
-              if (writes.sortKeys().define(indexes, progress.buildAfter().isEmpty())) {
-                writes.requireScrub(); // later erasures would not find these keys
-              }
-              return save(sql, progress);
-            }
-          });
+      tables.write(connection -> {
+        try (StatementCache sql = new StatementCache(connection)) {
+          resume(sql);
+          sql.update("DELETE FROM progress"); // its key is the format, which may change
+          GroupWrites writes = new GroupWrites(sql, 0, new GroupChanges(), marked);
+          if (writes.sortKeys().define(indexes, progress.buildAfter().isEmpty())) {
+            writes.requireScrub(); // later erasures would not find these keys
+          }
+          return save(sql, progress);
+        }
+      });
       scrubIfRequired();
     } catch (SQLException | RuntimeException e) {
       tables.close();
@@ -261,29 +260,27 @@ final class GroupFile implements AutoCloseable {
     Progress before = progress;
     GroupChanges changes = new GroupChanges();
     progress =
-        tables.write(
-            connection -> {
-              try (StatementCache sql = new StatementCache(connection)) {
-                deferred.store(sql);
-                change.apply(new GroupWrites(sql, before.step() + 1, changes, marked));
-                VersionVector upTo = before.upTo().merge(reached);
-                boolean isMarked = before.isMarked() || !changes.groups().isEmpty();
-                // Cursors that exist already must not cover a new step.
-                boolean endsStep =
-                    isMarked
-                        && buildAfter.equals(BUILT)
-                        && (before.step() == 0 || !upTo.equals(before.upTo()));
-                long step = before.step() + (endsStep ? 1 : 0);
-                if (endsStep) {
-                  String end = SessionToken.of(endOfStep(before, upTo)).text();
-                  sql.update("INSERT INTO step VALUES (?, ?)", step, end);
-                }
-                VersionVector grantedAt =
-                    changes.users().isEmpty() ? before.grantedAt() : held.get();
-                return save(
-                    sql, new Progress(upTo, buildAfter, step, isMarked && !endsStep, grantedAt));
-              }
-            });
+        tables.write(connection -> {
+          try (StatementCache sql = new StatementCache(connection)) {
+            deferred.store(sql);
+            change.apply(new GroupWrites(sql, before.step() + 1, changes, marked));
+            VersionVector upTo = before.upTo().merge(reached);
+            boolean isMarked = before.isMarked() || !changes.groups().isEmpty();
+            // Cursors that exist already must not cover a new step.
+            boolean endsStep =
+                isMarked
+                    && buildAfter.equals(BUILT)
+                    && (before.step() == 0 || !upTo.equals(before.upTo()));
+            long step = before.step() + (endsStep ? 1 : 0);
+            if (endsStep) {
+              String end = SessionToken.of(endOfStep(before, upTo)).text();
+              sql.update("INSERT INTO step VALUES (?, ?)", step, end);
+            }
+            VersionVector grantedAt = changes.users().isEmpty() ? before.grantedAt() : held.get();
+            return save(
+                sql, new Progress(upTo, buildAfter, step, isMarked && !endsStep, grantedAt));
+          }
+        });
     deferred = new DeferredMarks();
     report(before, changes.groups());
     return changes;
@@ -378,18 +375,16 @@ final class GroupFile implements AutoCloseable {
   void prune(long leftBefore) throws SQLException {
     long last = progress.step();
     int departures =
-        tables.write(
-            connection -> {
-              try (StatementCache sql = new StatementCache(connection)) {
-                for (long gap = 16; gap / 16 * DENSE_STEPS < last; gap *= 16) {
-                  sql.update(
-                      "DELETE FROM step WHERE number < ? AND number % ? <> 1",
-                      last - gap / 16 * DENSE_STEPS, gap);
-                }
-                return sql.update(
-                    "DELETE FROM entry WHERE left_at > 0 AND left_at < ?", leftBefore);
-              }
-            });
+        tables.write(connection -> {
+          try (StatementCache sql = new StatementCache(connection)) {
+            for (long gap = 16; gap / 16 * DENSE_STEPS < last; gap *= 16) {
+              sql.update(
+                  "DELETE FROM step WHERE number < ? AND number % ? <> 1",
+                  last - gap / 16 * DENSE_STEPS, gap);
+            }
+            return sql.update("DELETE FROM entry WHERE left_at > 0 AND left_at < ?", leftBefore);
+          }
+        });
     if (departures > 0) {
       var unused = tables.scrub(); // some may be of erased entities
     }
@@ -407,12 +402,11 @@ final class GroupFile implements AutoCloseable {
   <T> T read(Query<T> query) throws SQLException {
     // Taken before the snapshot, which therefore has all marks that these lack.
     DeferredMarks marks = deferred;
-    return tables.read(
-        connection -> {
-          try (StatementCache sql = new StatementCache(connection)) {
-            return query.run(new GroupReads(sql, marks));
-          }
-        });
+    return tables.read(connection -> {
+      try (StatementCache sql = new StatementCache(connection)) {
+        return query.run(new GroupReads(sql, marks));
+      }
+    });
   }
 
   @Override

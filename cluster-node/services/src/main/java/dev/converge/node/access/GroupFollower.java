@@ -69,11 +69,10 @@ final class GroupFollower extends JournalFollower<GroupUpdater> {
             journal::held,
             journal.group());
     notifier.reopened();
-    file.onStep(
-        (step, upTo) -> {
-          lag.stepped();
-          notifier.stepped(partition().id().number(), step, upTo);
-        });
+    file.onStep((step, upTo) -> {
+      lag.stepped();
+      notifier.stepped(partition().id().number(), step, upTo);
+    });
     return new GroupUpdater(
         file, partition(), rules, types, indexes, () -> !isClosed(), notifier::changed);
   }
@@ -110,19 +109,18 @@ final class GroupFollower extends JournalFollower<GroupUpdater> {
 
   private CompletionStage<VersionVector> require(VersionVector rows) {
     return reach(rows, LIMIT)
-        .thenApply(
-            isReached -> {
-              VersionVector now = reached();
-              if (!isReached || now == null) {
-                if (!isWorking()) {
-                  throw unavailable(null);
-                }
-                lag.timedOut();
-                throw lag.isStuck() ? unavailable(null) : GroupLag.failure();
-              }
-              LocalRef.requireConfirmed(journal);
-              return now;
-            });
+        .thenApply(isReached -> {
+          VersionVector now = reached();
+          if (!isReached || now == null) {
+            if (!isWorking()) {
+              throw unavailable(null);
+            }
+            lag.timedOut();
+            throw lag.isStuck() ? unavailable(null) : GroupLag.failure();
+          }
+          LocalRef.requireConfirmed(journal);
+          return now;
+        });
   }
 
   private boolean isWorking() {

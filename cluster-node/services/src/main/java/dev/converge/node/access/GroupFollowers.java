@@ -1,5 +1,6 @@
 package dev.converge.node.access;
 
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.derived.DerivedFile;
@@ -11,10 +12,9 @@ import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.replica.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.replica.Partition;
 import dev.converge.replica.threads.ThreadScheduler;
-import dev.converge.entity.internal.types.Keys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -105,11 +105,10 @@ final class GroupFollowers implements AutoCloseable {
     }
     follower.start();
     followers.put(number, follower);
-    partition.onClose(
-        () -> {
-          followers.remove(number, follower);
-          follower.close();
-        });
+    partition.onClose(() -> {
+      followers.remove(number, follower);
+      follower.close();
+    });
   }
 
   /** Returns the index of a partition, or throws if that is closed. */
@@ -157,21 +156,20 @@ final class GroupFollowers implements AutoCloseable {
     return CompletableFuture.allOf()
         .thenApply(_ -> of(partition))
         .thenApplyAsync(follower -> follower.read(ifComplete), queries)
-        .thenCompose(
-            result -> {
-              if (result.isPresent()) {
-                return CompletableFuture.completedFuture(result.get());
-              }
-              if (System.nanoTime() - deadline >= 0) {
-                throw new EntityUnavailableException(
-                    "this node is still indexing the descendants of a parent whose readers have"
-                        + " changed; retry",
-                    null);
-              }
-              return new CompletableFuture<Boolean>()
-                  .completeOnTimeout(true, REWRITE_PAUSE_MILLIS, TimeUnit.MILLISECONDS)
-                  .thenCompose(_ -> read(partition, query, deadline));
-            });
+        .thenCompose(result -> {
+          if (result.isPresent()) {
+            return CompletableFuture.completedFuture(result.get());
+          }
+          if (System.nanoTime() - deadline >= 0) {
+            throw new EntityUnavailableException(
+                "this node is still indexing the descendants of a parent whose readers have"
+                    + " changed; retry",
+                null);
+          }
+          return new CompletableFuture<Boolean>()
+              .completeOnTimeout(true, REWRITE_PAUSE_MILLIS, TimeUnit.MILLISECONDS)
+              .thenCompose(_ -> read(partition, query, deadline));
+        });
   }
 
   /** A list of a type without parents is complete during any rewrite. */

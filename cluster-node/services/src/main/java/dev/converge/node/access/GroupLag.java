@@ -53,11 +53,10 @@ final class GroupLag {
             .get()
             .thenApply(_ -> true)
             .completeOnTimeout(false, limit.toNanos(), TimeUnit.NANOSECONDS)
-            .thenAccept(
-                isReached -> {
-                  if (!isReached) {
-                    timedOut();
-                  }
-                });
+            .thenAccept(isReached -> {
+              if (!isReached) {
+                timedOut();
+              }
+            });
   }
 }

@@ -10,13 +10,13 @@ import static dev.converge.node.changes.remote.SyncWire.WANTED;
 import static dev.converge.replica.remote.Wire.COUNT;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.internal.GroupSums;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.replica.remote.Wire;
-import dev.converge.entity.internal.types.Keys;
 import java.sql.SQLException;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -13,9 +13,9 @@ import dev.converge.node.index.internal.SortedCandidates;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.replica.Partition;
 import dev.converge.replica.Partitions;
+import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.Region;
 import dev.converge.replica.remote.Region.Delivery;
-import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.Service;
 import dev.converge.replica.remote.Wire;
 import java.time.Duration;
@@ -130,11 +130,10 @@ final class GroupServices {
     GroupLog log = new GroupLog(executor);
     followers.attach(partition, log.notifier());
     logs.put(number, log);
-    partition.onClose(
-        () -> {
-          logs.remove(number, log);
-          log.wake();
-        });
+    partition.onClose(() -> {
+      logs.remove(number, log);
+      log.wake();
+    });
   }
 
   /** A request during which the partition closes goes to its next host. */
@@ -151,11 +150,10 @@ final class GroupServices {
           CompletionStage<R> response = handler.handle(partition, log, request);
           return response
               .handle((_, _) -> follower.isClosed())
-              .thenCompose(
-                  isClosed ->
-                      isClosed
-                          ? CompletableFuture.<R>failedFuture(GroupFollowers.unavailable(partition))
-                          : response);
+              .thenCompose(isClosed ->
+                  isClosed
+                      ? CompletableFuture.<R>failedFuture(GroupFollowers.unavailable(partition))
+                      : response);
         });
   }
 

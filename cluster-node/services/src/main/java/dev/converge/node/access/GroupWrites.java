@@ -2,9 +2,9 @@ package dev.converge.node.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.Chain.Link;
-import dev.converge.entity.internal.types.Keys;
 import java.nio.charset.CharsetEncoder;
 import java.sql.SQLException;
 import java.util.ArrayDeque;

@@ -1,9 +1,9 @@
 package dev.converge.node.access;
 
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.Chain.Link;
-import dev.converge.entity.internal.types.Keys;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;

@@ -67,11 +67,10 @@ final class LinkCache implements StateReader.Observer {
     }
     // The positions are read again, because a row before the placeholder could not remove it.
     return read.apply(ReadLevel.session(SessionToken.of(held.get())))
-        .thenApply(
-            link -> {
-              links.asMap().replace(key, found, new Entry(link));
-              return link;
-            });
+        .thenApply(link -> {
+          links.asMap().replace(key, found, new Entry(link));
+          return link;
+        });
   }
 
   synchronized void committed(List<LogRow> rows) {

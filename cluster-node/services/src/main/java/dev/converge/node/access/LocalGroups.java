@@ -61,15 +61,14 @@ final class LocalGroups implements GroupIndex {
       caughtUp[i] = all.get(i).catchUpWithGrants().toCompletableFuture();
     }
     return CompletableFuture.allOf(caughtUp)
-        .thenCompose(
-            _ -> {
-              long version = notifier.grantsVersion();
-              Cached cached = cache.getIfPresent(user);
-              return cached != null && cached.version() == version
-                  ? CompletableFuture.completedFuture(cached.grants())
-                  : CompletableFuture.supplyAsync(
-                      () -> readGrants(user, all, version), followers.queries());
-            });
+        .thenCompose(_ -> {
+          long version = notifier.grantsVersion();
+          Cached cached = cache.getIfPresent(user);
+          return cached != null && cached.version() == version
+              ? CompletableFuture.completedFuture(cached.grants())
+              : CompletableFuture.supplyAsync(
+                  () -> readGrants(user, all, version), followers.queries());
+        });
   }
 
   private Grants readGrants(String user, List<GroupFollower> all, long version) {

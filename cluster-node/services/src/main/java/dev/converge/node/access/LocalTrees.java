@@ -1,12 +1,12 @@
 package dev.converge.node.access;
 
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.security.access.Chain.Link;
 import dev.converge.node.security.access.TreeIndex;
+import dev.converge.pekko.ReadLevel;
 import dev.converge.replica.Partition;
 import dev.converge.replica.Partitions;
-import dev.converge.pekko.ReadLevel;
 import dev.converge.replica.partition.PartitionLayout;
-import dev.converge.entity.internal.types.Keys;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -55,7 +55,6 @@ final class LocalTrees implements TreeIndex {
     return followers
         .of(partition)
         .catchUpWithGrants()
-        .thenCompose(
-            _ -> followers.read(partition, reads -> reads.hiddenGrants(user, deletedKey)));
+        .thenCompose(_ -> followers.read(partition, reads -> reads.hiddenGrants(user, deletedKey)));
   }
 }

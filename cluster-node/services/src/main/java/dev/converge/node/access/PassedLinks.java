@@ -1,17 +1,17 @@
 package dev.converge.node.access;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.node.derived.PendingChanges;
 import dev.converge.entity.internal.builtin.Document;
 import dev.converge.entity.internal.builtin.Document.Status;
 import dev.converge.entity.internal.builtin.DocumentEvent;
+import dev.converge.entity.internal.types.Keys;
+import dev.converge.node.derived.PendingChanges;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.Chain.Link;
 import dev.converge.pekko.EntityType;
-import dev.converge.replica.Partition;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
-import dev.converge.entity.internal.types.Keys;
+import dev.converge.replica.Partition;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
 import java.sql.SQLException;

@@ -8,8 +8,8 @@ import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.changes.remote.CoalescedCall;
 import dev.converge.node.changes.remote.SyncServices;
 import dev.converge.node.index.internal.SortedCandidates;
-import dev.converge.replica.remote.Region;
 import dev.converge.replica.remote.Empty;
+import dev.converge.replica.remote.Region;
 import dev.converge.replica.remote.Subscription;
 import dev.converge.replica.threads.Scheduler;
 import java.util.ArrayList;
@@ -69,28 +69,26 @@ final class RegionGroups implements GroupIndex {
     private CompletionStage<Long> fetchVersion() {
       return GroupServices.VERSION
           .call(region, number, Empty.VALUE)
-          .thenApply(
-              present -> {
-                held = present.held();
-                return present.grants();
-              });
+          .thenApply(present -> {
+            held = present.held();
+            return present.grants();
+          });
     }
 
     private CompletionStage<?> poll() {
       return GroupServices.CHANGES
           .call(region, number, token)
-          .thenAccept(
-              page -> {
-                token = page.token();
-                noteIndex(token.index());
-                GroupChanges changes = page.changes();
-                if (changes == null) {
-                  notifier.allChanged();
-                } else {
-                  notifier.changed(changes);
-                  notifier.signal(changes.groups());
-                }
-              });
+          .thenAccept(page -> {
+            token = page.token();
+            noteIndex(token.index());
+            GroupChanges changes = page.changes();
+            if (changes == null) {
+              notifier.allChanged();
+            } else {
+              notifier.changed(changes);
+              notifier.signal(changes.groups());
+            }
+          });
     }
 
     /** A new index lacks the earlier departures, so sessions have to compare sums. */
@@ -116,11 +114,10 @@ final class RegionGroups implements GroupIndex {
   public CompletionStage<VersionVector> catchUp(int partition) {
     return GroupServices.CATCH_UP
         .call(region, partition, Empty.VALUE)
-        .thenApply(
-            reached -> {
-              partitions.get(partition).noteIndex(reached.index());
-              return reached.upTo();
-            });
+        .thenApply(reached -> {
+          partitions.get(partition).noteIndex(reached.index());
+          return reached.upTo();
+        });
   }
 
   @Override
@@ -149,12 +146,11 @@ final class RegionGroups implements GroupIndex {
               : read(number, new GroupQuery.OfUser(user)));
     }
     return all(parts)
-        .thenApply(
-            found -> {
-              Grants union = Grants.union(found);
-              cache.put(user, new Cached(versions, found, union));
-              return union;
-            });
+        .thenApply(found -> {
+          Grants union = Grants.union(found);
+          cache.put(user, new Cached(versions, found, union));
+          return union;
+        });
   }
 
   private static <T> CompletionStage<List<T>> all(List<CompletionStage<T>> stages) {

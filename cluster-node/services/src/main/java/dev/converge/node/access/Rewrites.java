@@ -80,11 +80,10 @@ final class Rewrites {
     Link link = chain.links().get(0);
     Set<String> groups = new HashSet<>(chain.readers());
     if (others.stream()
-        .allMatch(
-            other ->
-                other.status() == link.status()
-                    && other.inherits() == link.inherits()
-                    && Objects.equals(other.parent(), link.parent()))) {
+        .allMatch(other ->
+            other.status() == link.status()
+                && other.inherits() == link.inherits()
+                && Objects.equals(other.parent(), link.parent()))) {
       groups.removeIf(
           group -> others.stream().allMatch(it -> names(it, group) == names(link, group)));
     } else if (hasOwnReaders) {

@@ -1,10 +1,10 @@
 package dev.converge.node.access;
 
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.index.internal.KeyRange;
 import dev.converge.node.index.internal.KeyRange.Position;
 import dev.converge.node.index.internal.SortedCandidates;
 import dev.converge.node.index.internal.SortedCandidates.Scan;
-import dev.converge.entity.internal.types.Keys;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;

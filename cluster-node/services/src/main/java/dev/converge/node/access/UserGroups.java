@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.internal.Filter;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.access.GroupReads.Grants;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
@@ -19,11 +20,10 @@ import dev.converge.node.security.access.User;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.replica.Partitions;
 import dev.converge.replica.partition.PartitionLayout;
-import dev.converge.replica.remote.Region;
 import dev.converge.replica.remote.LagException;
+import dev.converge.replica.remote.Region;
 import dev.converge.replica.threads.Failures;
 import dev.converge.replica.threads.Polling;
-import dev.converge.entity.internal.types.Keys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -228,8 +228,7 @@ public final class UserGroups implements AutoCloseable {
       all =
           all.thenCombine(
               catchUp(number)
-                  .thenCompose(
-                      _ -> read(number, new GroupQuery.All(groups, want, start, limit))),
+                  .thenCompose(_ -> read(number, new GroupQuery.All(groups, want, start, limit))),
               KeyPage::and);
     }
     return all.thenApply(found -> found.keys().stream().limit(limit).map(Keys::idOf).toList());

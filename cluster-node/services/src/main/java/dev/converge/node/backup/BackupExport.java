@@ -3,10 +3,10 @@ package dev.converge.node.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.node.types.DocumentSettings;
 import dev.converge.node.files.FileStore;
 import dev.converge.node.files.RemoteFiles;
 import dev.converge.node.store.internal.StoreExport;
+import dev.converge.node.types.DocumentSettings;
 import dev.converge.replica.Partition;
 import dev.converge.replica.Partitions;
 import dev.converge.replica.entity.hooks.HookMarks;

@@ -126,17 +126,16 @@ final class BackupService {
     return partition
         .replicas()
         .status()
-        .thenCompose(
-            status -> {
-              if (status.phase().equals("joining") || NodeBackup.isRecovering(partition)) {
-                return CompletableFuture.completedFuture(Optional.<Opened>empty());
-              }
-              CompletionStage<Void> ready =
-                  millis > 0
-                      ? partition.replicas().catchUpForBackup(Duration.ofMillis(millis))
-                      : CompletableFuture.allOf();
-              return ready.thenCompose(_ -> blocking(() -> opened(partition)));
-            });
+        .thenCompose(status -> {
+          if (status.phase().equals("joining") || NodeBackup.isRecovering(partition)) {
+            return CompletableFuture.completedFuture(Optional.<Opened>empty());
+          }
+          CompletionStage<Void> ready =
+              millis > 0
+                  ? partition.replicas().catchUpForBackup(Duration.ofMillis(millis))
+                  : CompletableFuture.allOf();
+          return ready.thenCompose(_ -> blocking(() -> opened(partition)));
+        });
   }
 
   private Optional<Opened> opened(Partition partition) {
@@ -165,11 +164,10 @@ final class BackupService {
 
   private static void writeVector(BinaryWriter out, VersionVector vector) {
     out.writeFixed32(vector.entries().size());
-    vector.forEach(
-        (origin, lsn) -> {
-          out.writeModifiedUtf8(origin.toString());
-          out.writeLong(lsn);
-        });
+    vector.forEach((origin, lsn) -> {
+      out.writeModifiedUtf8(origin.toString());
+      out.writeLong(lsn);
+    });
   }
 
   private static VersionVector readVector(BinaryReader in) {

@@ -1,8 +1,8 @@
 package dev.converge.node.backup;
 
+import dev.converge.entity.internal.platform.PrivateFiles;
 import dev.converge.node.files.DirectoryStore;
 import dev.converge.node.files.FileStore;
-import dev.converge.entity.internal.platform.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -35,21 +35,19 @@ final class RemoteSource implements BackupSource {
         .withTimeout(Region.DEFAULT_TIMEOUT.plusMillis(millis))
         .call(region, partition, millis)
         .toCompletableFuture()
-        .handle(
-            (opened, error) -> {
-              if (error != null) {
-                Throwable cause = Failures.cause(error);
-                throw cause instanceof PartitionUnavailableException unavailable
-                    ? unavailable
-                    : new PartitionUnavailableException(
-                        partition, String.valueOf(cause.getMessage()));
-              }
-              if (opened.isEmpty()) {
-                throw new PartitionUnavailableException(
-                    partition, "it is still joining and does not have all data yet");
-              }
-              return new RemoteSource(region, partition, opened.get());
-            });
+        .handle((opened, error) -> {
+          if (error != null) {
+            Throwable cause = Failures.cause(error);
+            throw cause instanceof PartitionUnavailableException unavailable
+                ? unavailable
+                : new PartitionUnavailableException(partition, String.valueOf(cause.getMessage()));
+          }
+          if (opened.isEmpty()) {
+            throw new PartitionUnavailableException(
+                partition, "it is still joining and does not have all data yet");
+          }
+          return new RemoteSource(region, partition, opened.get());
+        });
   }
 
   @Override

@@ -53,16 +53,15 @@ record RestoreCutoff(HybridTimestamp last, VersionVector held) {
     long[] firstOmitted = {Long.MAX_VALUE};
     BackupContents.visit(
         file,
-        new Rows(
-            row -> {
-              long millis = row.time().millis();
-              if (row.isEvent() && endsAfter(row, last)) {
-                kept.merge(row.origin(), row.lsn() - 1, Math::min);
-                firstOmitted[0] = Math.min(firstOmitted[0], millis);
-              } else if (row.isEvent()) {
-                latestKept[0] = Math.max(latestKept[0], millis);
-              }
-            }));
+        new Rows(row -> {
+          long millis = row.time().millis();
+          if (row.isEvent() && endsAfter(row, last)) {
+            kept.merge(row.origin(), row.lsn() - 1, Math::min);
+            firstOmitted[0] = Math.min(firstOmitted[0], millis);
+          } else if (row.isEvent()) {
+            latestKept[0] = Math.max(latestKept[0], millis);
+          }
+        }));
     requireKnownTimes(end.at(), until, latestKept[0], firstOmitted[0]);
     Histories histories;
     boolean[] changed = {false};
@@ -204,21 +203,19 @@ record RestoreCutoff(HybridTimestamp last, VersionVector held) {
     void begin(ExportedPage page) {
       open.values().forEach(history -> history.isOfThisPage = false);
       page.rows()
-          .forEach(
-              row -> {
-                History history = open.get(row.key());
-                if (history != null) {
-                  history.isOfThisPage = true;
-                }
-              });
+          .forEach(row -> {
+            History history = open.get(row.key());
+            if (history != null) {
+              history.isOfThisPage = true;
+            }
+          });
       open.entrySet()
-          .removeIf(
-              entry -> {
-                if (!entry.getValue().isOfThisPage) {
-                  over(entry.getKey(), entry.getValue());
-                }
-                return !entry.getValue().isOfThisPage;
-              });
+          .removeIf(entry -> {
+            if (!entry.getValue().isOfThisPage) {
+              over(entry.getKey(), entry.getValue());
+            }
+            return !entry.getValue().isOfThisPage;
+          });
       for (ExportedPage.Snapshot saved : page.snapshots()) {
         SnapshotHeader header = SnapshotHeader.read(saved.bytes());
         HybridTimestamp time = SnapshotHeader.timeOf(saved.bytes());

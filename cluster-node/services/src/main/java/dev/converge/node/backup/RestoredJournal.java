@@ -36,11 +36,8 @@ final class RestoredJournal {
   private ExportedPage moved(ExportedPage page) {
     Map<String, List<ExportedPage.Snapshot>> byEntity = new LinkedHashMap<>();
     page.snapshots()
-        .forEach(
-            saved ->
-                byEntity
-                    .computeIfAbsent(saved.persistenceId(), _ -> new ArrayList<>())
-                    .add(saved));
+        .forEach(saved ->
+            byEntity.computeIfAbsent(saved.persistenceId(), _ -> new ArrayList<>()).add(saved));
     List<ExportedPage.Snapshot> snapshots = new ArrayList<>();
     for (List<ExportedPage.Snapshot> oldestFirst : byEntity.values()) {
       ExportedPage.Snapshot oldest = oldestFirst.get(0);

@@ -1,8 +1,8 @@
 package dev.converge.node.backup;
 
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.journal.history.ExportedPage;
 import dev.converge.replica.partition.PartitionLayout;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

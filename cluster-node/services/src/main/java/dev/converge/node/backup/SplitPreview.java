@@ -1,9 +1,9 @@
 package dev.converge.node.backup;
 
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.store.internal.StoreRow;
 import dev.converge.replica.journal.history.ExportedPage;
 import dev.converge.replica.partition.PartitionLayout;
-import dev.converge.entity.internal.types.Keys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

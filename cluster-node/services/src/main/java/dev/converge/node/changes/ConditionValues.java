@@ -82,19 +82,17 @@ final class ConditionValues {
 
   private Read read(String key, Set<List<String>> paths, VersionVector at, List<Runnable> later) {
     CompletableFuture<Map<List<String>, Integer>> hashes = new CompletableFuture<>();
-    later.add(
-        () ->
-            completedFuture(key)
-                .thenCompose(_ -> states.at(key, at))
-                .thenApply(state -> state.map(it -> hashes(it, paths)).orElse(Map.of()))
-                .orTimeout(LIMIT_MILLIS, TimeUnit.MILLISECONDS)
-                .whenComplete(
-                    (found, error) -> {
-                      hashes.complete(error == null ? found : Map.of());
-                      if (error != null) {
-                        FastPath.CONDITION_VALUES.failed(key, error);
-                      }
-                    }));
+    later.add(() ->
+        completedFuture(key)
+            .thenCompose(_ -> states.at(key, at))
+            .thenApply(state -> state.map(it -> hashes(it, paths)).orElse(Map.of()))
+            .orTimeout(LIMIT_MILLIS, TimeUnit.MILLISECONDS)
+            .whenComplete((found, error) -> {
+              hashes.complete(error == null ? found : Map.of());
+              if (error != null) {
+                FastPath.CONDITION_VALUES.failed(key, error);
+              }
+            }));
     return new Read(Set.copyOf(paths), hashes);
   }
 

@@ -1,8 +1,8 @@
 package dev.converge.node.changes;
 
 import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.replica.partition.PartitionLayout;
 import dev.converge.entity.internal.types.Keys;
+import dev.converge.replica.partition.PartitionLayout;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -61,8 +61,7 @@ public record KeySelection(SortedSet<String> keys, SortedSet<String> prefixes) {
       return Map.of(0, this);
     }
     Map<Integer, KeySelection> parts = new TreeMap<>();
-    Function<Integer, KeySelection> empty =
-        _ -> new KeySelection(new TreeSet<>(), new TreeSet<>());
+    Function<Integer, KeySelection> empty = _ -> new KeySelection(new TreeSet<>(), new TreeSet<>());
     for (String key : keys) {
       parts.computeIfAbsent(layout.partitionOf(Keys.idOf(key)), empty).keys().add(key);
     }

@@ -22,12 +22,11 @@ public final class LogPositions {
       return rows.isEmpty() ? Map.of() : Map.of(0, rows);
     }
     Map<Integer, VersionVector> parts = new TreeMap<>();
-    rows.forEach(
-        (origin, lsn) ->
-            parts.merge(
-                partitionOf(layout, origin),
-                VersionVector.empty().with(origin, lsn),
-                VersionVector::merge));
+    rows.forEach((origin, lsn) ->
+        parts.merge(
+            partitionOf(layout, origin),
+            VersionVector.empty().with(origin, lsn),
+            VersionVector::merge));
     return parts;
   }
 

@@ -298,11 +298,10 @@ public final class RecentChanges implements RowListener {
     }
     List<String> changed = new ArrayList<>();
     if (!walkWanted(position, want, after, limit, changed)) {
-      byPosition.forEach(
-          (origin, rows) ->
-              rows.tailMap(position.get(origin), false).values().stream()
-                  .filter(want::has)
-                  .forEach(changed::add));
+      byPosition.forEach((origin, rows) ->
+          rows.tailMap(position.get(origin), false).values().stream()
+              .filter(want::has)
+              .forEach(changed::add));
     }
     return Optional.of(KeyPage.first(changed, after, limit));
   }

@@ -38,8 +38,7 @@ final class Routes {
     one.interest().groups().forEach(group -> add(byGroup, group, one));
     for (Route route : routes) {
       var byPaths =
-          byScope.computeIfAbsent(
-              new Scope(route.group(), route.prefix()), _ -> new HashMap<>(2));
+          byScope.computeIfAbsent(new Scope(route.group(), route.prefix()), _ -> new HashMap<>(2));
       add(byPaths.computeIfAbsent(route.paths(), _ -> new HashMap<>(2)), route.hash(), one);
       lengths.set(route.prefix().length());
     }
@@ -66,8 +65,7 @@ final class Routes {
   }
 
   private static <K> void remove(Map<K, Set<Subscription>> from, K name, Subscription one) {
-    from.computeIfPresent(
-        name, (_, those) -> those.remove(one) && those.isEmpty() ? null : those);
+    from.computeIfPresent(name, (_, those) -> those.remove(one) && those.isEmpty() ? null : those);
   }
 
   Set<Subscription> all() {

@@ -126,12 +126,11 @@ public final class ScopeFollower {
     CompletionStage<Optional<KeyPage>> all = completedFuture(Optional.of(KeyPage.EMPTY));
     for (KeySelection part : want.parts(FILTERS_AT_ONCE)) {
       all =
-          all.thenCompose(
-              before ->
-                  before.isEmpty()
-                      ? completedFuture(before)
-                      : query(position, part, after, limit)
-                          .thenApply(found -> found.map(before.get()::and)));
+          all.thenCompose(before ->
+              before.isEmpty()
+                  ? completedFuture(before)
+                  : query(position, part, after, limit)
+                      .thenApply(found -> found.map(before.get()::and)));
     }
     return all;
   }

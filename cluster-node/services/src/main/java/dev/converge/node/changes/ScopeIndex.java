@@ -143,20 +143,19 @@ final class ScopeIndex implements ManagedFile.Open {
         page.isComplete() ? progress.since() : progress.since().with(origin, page.compactedTo());
     Progress next = new Progress(since, progress.upTo().with(origin, page.last()));
     progress =
-        tables.write(
-            connection -> {
-              try (PreparedStatement put =
-                  connection.prepareStatement("REPLACE INTO latest VALUES (?, ?, ?)")) {
-                for (Map.Entry<String, Long> entity : page.latest().entrySet()) {
-                  put.setString(1, name(origin));
-                  put.setString(2, entity.getKey());
-                  put.setLong(3, entity.getValue());
-                  put.addBatch();
-                }
-                put.executeBatch();
-              }
-              return save(connection, next);
-            });
+        tables.write(connection -> {
+          try (PreparedStatement put =
+              connection.prepareStatement("REPLACE INTO latest VALUES (?, ?, ?)")) {
+            for (Map.Entry<String, Long> entity : page.latest().entrySet()) {
+              put.setString(1, name(origin));
+              put.setString(2, entity.getKey());
+              put.setLong(3, entity.getValue());
+              put.addBatch();
+            }
+            put.executeBatch();
+          }
+          return save(connection, next);
+        });
   }
 
   /** Works like {@link RecentChanges#since}, for the rows followed so far. */
@@ -165,26 +164,25 @@ final class ScopeIndex implements ManagedFile.Open {
     if (!position.covers(progress.since())) {
       return Optional.empty();
     }
-    return tables.read(
-        connection -> {
-          List<String> changed = new ArrayList<>();
-          // UTF-8 never contains the byte FF, so prefix + FF sorts after all keys with that prefix.
-          try (PreparedStatement range =
-              connection.prepareStatement(
-                  "SELECT entity FROM latest WHERE origin = ?1 AND lsn > ?2 AND entity >= max(?3, ?5) AND entity <> ?3 AND entity <= ?5 || iif(?6, x'FF', '') ORDER BY entity LIMIT ?4")) {
-            for (Map.Entry<ReplicaId, Long> log : progress.upTo().entries().entrySet()) {
-              if (log.getValue() > position.get(log.getKey())) {
-                range.setString(1, name(log.getKey()));
-                range.setLong(2, position.get(log.getKey()));
-                range.setString(3, after);
-                range.setInt(4, limit);
-                scan(range, want.keys(), false, changed);
-                scan(range, want.prefixes(), true, changed);
-              }
-            }
+    return tables.read(connection -> {
+      List<String> changed = new ArrayList<>();
+      // UTF-8 never contains the byte FF, so prefix + FF sorts after all keys with that prefix.
+      try (PreparedStatement range =
+          connection.prepareStatement(
+              "SELECT entity FROM latest WHERE origin = ?1 AND lsn > ?2 AND entity >= max(?3, ?5) AND entity <> ?3 AND entity <= ?5 || iif(?6, x'FF', '') ORDER BY entity LIMIT ?4")) {
+        for (Map.Entry<ReplicaId, Long> log : progress.upTo().entries().entrySet()) {
+          if (log.getValue() > position.get(log.getKey())) {
+            range.setString(1, name(log.getKey()));
+            range.setLong(2, position.get(log.getKey()));
+            range.setString(3, after);
+            range.setInt(4, limit);
+            scan(range, want.keys(), false, changed);
+            scan(range, want.prefixes(), true, changed);
           }
-          return Optional.of(KeyPage.first(changed, after, limit));
-        });
+        }
+      }
+      return Optional.of(KeyPage.first(changed, after, limit));
+    });
   }
 
   private static void scan(

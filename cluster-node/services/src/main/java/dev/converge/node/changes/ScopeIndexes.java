@@ -66,14 +66,13 @@ public final class ScopeIndexes implements AutoCloseable {
   public void stop(ScopeFollower follower) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     if (followers.remove(follower)
-        && submit(
-            () -> {
-              try {
-                follower.close();
-              } finally {
-                done.complete(true);
-              }
-            })) {
+        && submit(() -> {
+          try {
+            follower.close();
+          } finally {
+            done.complete(true);
+          }
+        })) {
       done.completeOnTimeout(false, PAUSE.toSeconds(), TimeUnit.SECONDS).join();
     }
   }

@@ -1,7 +1,7 @@
 package dev.converge.node.files;
 
-import dev.converge.pekko.EntityKey;
 import dev.converge.entity.internal.platform.DurableFiles;
+import dev.converge.pekko.EntityKey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;

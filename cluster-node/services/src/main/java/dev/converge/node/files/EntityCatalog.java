@@ -11,8 +11,8 @@ import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.OpenConflict;
-import dev.converge.replica.Partitions;
 import dev.converge.pekko.ReadLevel;
+import dev.converge.replica.Partitions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -121,13 +121,12 @@ final class EntityCatalog implements Catalog {
         .get(type.type(), id)
         .get(ReadLevel.local(), null)
         .thenApplyAsync(answer -> inState(type, answer.state(), includesDeleted), executor)
-        .thenCompose(
-            sizes -> {
-              if (sizes.containsKey(key.hash())) {
-                return CompletableFuture.completedFuture(sizes);
-              }
-              return inConflicts(type, id);
-            })
+        .thenCompose(sizes -> {
+          if (sizes.containsKey(key.hash())) {
+            return CompletableFuture.completedFuture(sizes);
+          }
+          return inConflicts(type, id);
+        })
         .thenApply(sizes -> Optional.ofNullable(sizes.get(key.hash())));
   }
 
@@ -164,13 +163,12 @@ final class EntityCatalog implements Catalog {
     return entitiesOf(id)
         .get(type.type(), id)
         .conflicts()
-        .thenApply(
-            conflicts -> {
-              List<JsonNode> events = new ArrayList<>();
-              for (OpenConflict<E> conflict : conflicts) {
-                conflict.sides().forEach(side -> events.add(type.event(side.event().payload())));
-              }
-              return References.inEvents(events);
-            });
+        .thenApply(conflicts -> {
+          List<JsonNode> events = new ArrayList<>();
+          for (OpenConflict<E> conflict : conflicts) {
+            conflict.sides().forEach(side -> events.add(type.event(side.event().payload())));
+          }
+          return References.inEvents(events);
+        });
   }
 }

@@ -2,6 +2,7 @@ package dev.converge.node.files;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.config.internal.FileSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.files.FileException.Reason;
@@ -12,7 +13,6 @@ import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.threads.Daemon;
 import dev.converge.replica.threads.Failures;
 import dev.converge.replica.threads.ThreadScheduler;
-import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
 import java.io.IOException;
@@ -122,9 +122,8 @@ public final class FileService implements AutoCloseable {
     Upkeep upkeep =
         new Upkeep(store, former, custody, work, local, collector, statistics, keep, wallMillis);
     CatchUp catchUp = new CatchUp(store, custody, catalog, peers, replicator);
-    partitions.onOpen(
-        partition ->
-            partition.database().addRowListener(rows -> committed(rows, collector, upkeep)));
+    partitions.onOpen(partition ->
+        partition.database().addRowListener(rows -> committed(rows, collector, upkeep)));
     peers.serve(
         store, disk, placement.start(questions, this::isErased, replicator::offered, statistics));
     timer.repeat(Duration.ZERO, Duration.ofSeconds(1), upkeep::run);
@@ -178,11 +177,10 @@ public final class FileService implements AutoCloseable {
   public CompletionStage<Boolean> isAttachedBy(
       HostedType<?, ?, ?> type, FileKey key, String author) {
     return referencedSize(type, key, true)
-        .thenCompose(
-            size ->
-                size.isEmpty()
-                    ? completedFuture(false)
-                    : catalog.isAttachedBy(type, key, author, disk));
+        .thenCompose(size ->
+            size.isEmpty()
+                ? completedFuture(false)
+                : catalog.isAttachedBy(type, key, author, disk));
   }
 
   /**
@@ -211,27 +209,25 @@ public final class FileService implements AutoCloseable {
    */
   public CompletionStage<Long> obtain(FileKey key, long size, String caller) {
     CompletionStage<Long> stored = onDisk(key, () -> store.size(key).orElse(-1));
-    return stored.thenCompose(
-        actual -> {
-          if (actual >= 0) {
-            return completedFuture(actual);
-          }
-          return fetch(key, size).thenCompose(_ -> require(key, caller));
-        });
+    return stored.thenCompose(actual -> {
+      if (actual >= 0) {
+        return completedFuture(actual);
+      }
+      return fetch(key, size).thenCompose(_ -> require(key, caller));
+    });
   }
 
   private CompletionStage<Boolean> fetch(FileKey key, long size) {
     return replicator
         .fetch(key, size)
         .orTimeout(FETCH_WAIT.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionallyCompose(
-            error ->
-                CompletableFuture.failedFuture(
-                    Failures.cause(error) instanceof TimeoutException
-                        ? new FileException(
-                            Reason.UNAVAILABLE,
-                            key + " is still being copied to this node; retry later")
-                        : error));
+        .exceptionallyCompose(error ->
+            CompletableFuture.failedFuture(
+                Failures.cause(error) instanceof TimeoutException
+                    ? new FileException(
+                        Reason.UNAVAILABLE,
+                        key + " is still being copied to this node; retry later")
+                    : error));
   }
 
   private CompletionStage<Long> require(FileKey key, String caller) {
@@ -240,12 +236,11 @@ public final class FileService implements AutoCloseable {
         () ->
             store
                 .size(key)
-                .orElseThrow(
-                    () ->
-                        new FileException(
-                            Reason.MISSING,
-                            key + " is not uploaded yet; retry once its author has synced",
-                            work.offset(key, sender(caller)))));
+                .orElseThrow(() ->
+                    new FileException(
+                        Reason.MISSING,
+                        key + " is not uploaded yet; retry once its author has synced",
+                        work.offset(key, sender(caller)))));
   }
 
   private static String sender(String caller) {

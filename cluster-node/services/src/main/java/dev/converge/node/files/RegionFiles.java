@@ -6,9 +6,9 @@ import dev.converge.pekko.EntityKey;
 import dev.converge.replica.PeerQuestions;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.partition.PartitionLayout;
+import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.Region;
 import dev.converge.replica.remote.Region.Delivery;
-import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.Service;
 import dev.converge.replica.remote.Wire;
 import dev.converge.replica.threads.Failures;
@@ -114,12 +114,11 @@ final class RegionFiles {
   void offered(FileKey key) {
     OFFER
         .call(region, layout.partitionOf(key.entity().id()), key)
-        .whenComplete(
-            (_, error) -> {
-              if (error != null) {
-                LOG.debug("Cannot pass on the offer of {}; its host will catch up", key, error);
-              }
-            });
+        .whenComplete((_, error) -> {
+          if (error != null) {
+            LOG.debug("Cannot pass on the offer of {}; its host will catch up", key, error);
+          }
+        });
   }
 
   /** Returns the files of the reachable regions, whichever partitions this worker hosts. */

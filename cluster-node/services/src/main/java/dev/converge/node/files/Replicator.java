@@ -78,30 +78,28 @@ final class Replicator {
   CompletionStage<Boolean> offer(FileKey key) {
     Set<String> all = members.get();
     return locate(key, all, true)
-        .thenApply(
-            holders ->
-                all.stream().filter(it -> it.equals(self) || holders.having().contains(it)).count()
-                    > all.size() / 2);
+        .thenApply(holders ->
+            all.stream().filter(it -> it.equals(self) || holders.having().contains(it)).count()
+                > all.size() / 2);
   }
 
   /** Copies a file that a peer has offered, if this node knows a reference to it. */
   void offered(FileKey key) {
     if (offers.size() < MAX_OFFERS && offers.add(key)) {
-      background.execute(
-          () -> {
-            try {
-              Long size = catalog.referenced(key.entity(), Set.of(key.hash())).get(key.hash());
-              if (size != null) {
-                fetch(key, size).get();
-              }
-            } catch (InterruptedException e) {
-              Thread.currentThread().interrupt();
-            } catch (ExecutionException | RuntimeException e) {
-              LOG.debug("Cannot copy {} yet", key, e);
-            } finally {
-              offers.remove(key);
-            }
-          });
+      background.execute(() -> {
+        try {
+          Long size = catalog.referenced(key.entity(), Set.of(key.hash())).get(key.hash());
+          if (size != null) {
+            fetch(key, size).get();
+          }
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+        } catch (ExecutionException | RuntimeException e) {
+          LOG.debug("Cannot copy {} yet", key, e);
+        } finally {
+          offers.remove(key);
+        }
+      });
     }
   }
 
@@ -120,15 +118,14 @@ final class Replicator {
     CompletableFuture.completedFuture(key)
         .thenCompose(it -> locate(it, members.get(), false))
         .thenApplyAsync(holders -> copyFromAny(key, size, holders), transfers)
-        .whenComplete(
-            (isCopied, error) -> {
-              running.remove(key);
-              if (error == null) {
-                result.complete(isCopied);
-              } else {
-                result.completeExceptionally(error);
-              }
-            });
+        .whenComplete((isCopied, error) -> {
+          running.remove(key);
+          if (error == null) {
+            result.complete(isCopied);
+          } else {
+            result.completeExceptionally(error);
+          }
+        });
     return result.copy();
   }
 
@@ -142,13 +139,12 @@ final class Replicator {
       answers.add(
           peers
               .has(peer, key, isOffer)
-              .thenAccept(
-                  has -> {
-                    silent.remove(peer);
-                    if (has) {
-                      having.add(peer);
-                    }
-                  })
+              .thenAccept(has -> {
+                silent.remove(peer);
+                if (has) {
+                  having.add(peer);
+                }
+              })
               .toCompletableFuture());
     }
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))

@@ -3,8 +3,8 @@ package dev.converge.node.files;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.crdt.internal.Sha256;
-import dev.converge.pekko.EntityKey;
 import dev.converge.entity.internal.platform.PrivateFiles;
+import dev.converge.pekko.EntityKey;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -1,12 +1,12 @@
 package dev.converge.node.history;
 
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.node.json.BadInputException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Upcaster;
 import dev.converge.replica.snapshot.SnapshotCodec;
-import dev.converge.entity.internal.types.EventRecord;
-import dev.converge.entity.internal.types.WireException;
 
 /**
  * A reader of exported events, which brings older payloads to the present schema.

@@ -2,13 +2,13 @@ package dev.converge.node.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.replica.replay.History;
 import dev.converge.replica.replay.HistoryException;
 import dev.converge.replica.replay.HistoryRow;
-import dev.converge.entity.internal.types.EventRecord;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.EventRecordCodec;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -102,17 +102,16 @@ public final class CallerScheduler {
           Duration left = maxWait == null ? null : maxWait.minusNanos(System.nanoTime() - asked);
           return run(caller, minCost, left, task, cost);
         };
-    return turn.thenCompose(
-        isGranted -> {
-          if (!isGranted) {
-            return on(cheap, () -> CompletableFuture.failedFuture(new NoTurnException()));
-          }
-          // After a run of cheap tasks, hundreds can get their turn before the first of them shows
-          // what they cost. Without the second check they would occupy all threads of cheap tasks.
-          return queue.isExpensive(minCost)
-              ? on(expensive, start)
-              : on(cheap, () -> (queue.isExpensive(minCost) ? queueAgain : start).get());
-        });
+    return turn.thenCompose(isGranted -> {
+      if (!isGranted) {
+        return on(cheap, () -> CompletableFuture.failedFuture(new NoTurnException()));
+      }
+      // After a run of cheap tasks, hundreds can get their turn before the first of them shows
+      // what they cost. Without the second check they would occupy all threads of cheap tasks.
+      return queue.isExpensive(minCost)
+          ? on(expensive, start)
+          : on(cheap, () -> (queue.isExpensive(minCost) ? queueAgain : start).get());
+    });
   }
 
   private static <T> CompletionStage<T> on(Executor executor, Supplier<CompletionStage<T>> step) {
@@ -142,24 +141,22 @@ public final class CallerScheduler {
             ? (THREADS.getCurrentThreadCpuTime() - before) / NANOS_PER_BYTE
             : CallerTaskQueue.estimate(elapsed);
     started
-        .whenComplete(
-            (value, error) -> {
-              // A task that fails after much work has cost as much as one that succeeds.
-              if (error == null
-                  || spent >= (isExact ? CallerTaskQueue.EXPENSIVE : CallerTaskQueue.CHEAP)) {
-                queue.learn(error == null ? Math.max(spent, cost.applyAsLong(value)) : spent);
-              }
-            })
-        .whenComplete(
-            (value, error) -> {
-              // Before the release, so that encoding the result is still part of the turn.
-              if (error == null) {
-                result.complete(value);
-              } else {
-                result.completeExceptionally(error);
-              }
-              queue.release(minCost);
-            });
+        .whenComplete((value, error) -> {
+          // A task that fails after much work has cost as much as one that succeeds.
+          if (error == null
+              || spent >= (isExact ? CallerTaskQueue.EXPENSIVE : CallerTaskQueue.CHEAP)) {
+            queue.learn(error == null ? Math.max(spent, cost.applyAsLong(value)) : spent);
+          }
+        })
+        .whenComplete((value, error) -> {
+          // Before the release, so that encoding the result is still part of the turn.
+          if (error == null) {
+            result.complete(value);
+          } else {
+            result.completeExceptionally(error);
+          }
+          queue.release(minCost);
+        });
     return result;
   }
 }

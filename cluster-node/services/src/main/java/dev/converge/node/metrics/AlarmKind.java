@@ -2,9 +2,7 @@ package dev.converge.node.metrics;
 
 import java.util.Locale;
 
-/**
- * The kinds of alarms, besides those that other modules define; see {@link Alarms#kinds}.
- */
+/** The kinds of alarms, besides those that other modules define; see {@link Alarms#kinds}. */
 public enum AlarmKind {
   DISK_LOW,
   STORE_LARGE,

@@ -129,24 +129,22 @@ public final class Alarms {
   private static void addHealth(ArrayNode alarms, Health health, Scopes scopes) {
     health
         .causes()
-        .forEach(
-            (cause, detail) -> {
-              if (cause.refusesWrites()) {
-                // A database's error may name its host or any key.
-                add(alarms, cause.code(), scopes.isAll() ? detail : cause.summary());
-              }
-            });
+        .forEach((cause, detail) -> {
+          if (cause.refusesWrites()) {
+            // A database's error may name its host or any key.
+            add(alarms, cause.code(), scopes.isAll() ? detail : cause.summary());
+          }
+        });
     health
         .unavailablePartitions()
-        .forEach(
-            (number, cause) -> {
-              String detail = "partition " + number + " is unavailable";
-              add(
-                      alarms,
-                      AlarmKind.PARTITION_UNAVAILABLE,
-                      scopes.isAll() ? detail + ": " + cause : detail)
-                  .put("partition", number);
-            });
+        .forEach((number, cause) -> {
+          String detail = "partition " + number + " is unavailable";
+          add(
+                  alarms,
+                  AlarmKind.PARTITION_UNAVAILABLE,
+                  scopes.isAll() ? detail + ": " + cause : detail)
+              .put("partition", number);
+        });
     if (health.isDiskLow()) {
       add(
           alarms,
@@ -160,19 +158,16 @@ public final class Alarms {
     types.differences().stream()
         .filter(LinearizableOptions::isMismatch)
         .limit(StuckWork.MOST_OF_A_KIND)
-        .forEach(
-            it ->
-                add(
-                        alarms,
-                        AlarmKind.LINEARIZABLE_MISMATCH,
-                        ("%s is %s, so its commands are refused unless that"
-                                + " node is suspended; deploy the same option on all nodes")
-                            .formatted(
-                                scopes.isAll()
-                                    ? "entity type '" + it.type() + "'"
-                                    : "an entity type",
-                                LinearizableOptions.describe(it)))
-                    .put("peer", it.node()));
+        .forEach(it ->
+            add(
+                    alarms,
+                    AlarmKind.LINEARIZABLE_MISMATCH,
+                    ("%s is %s, so its commands are refused unless that"
+                            + " node is suspended; deploy the same option on all nodes")
+                        .formatted(
+                            scopes.isAll() ? "entity type '" + it.type() + "'" : "an entity type",
+                            LinearizableOptions.describe(it)))
+                .put("peer", it.node()));
   }
 
   private static void addNotes(ArrayNode alarms, ReplicasStatus set, Scopes scopes) {
@@ -186,9 +181,8 @@ public final class Alarms {
             .add(isHidden ? ReplicasStatus.UNRECOVERED + "some entities" : note);
       }
     }
-    byKind.forEach(
-        (kind, notes) ->
-            notes.stream().limit(StuckWork.MOST_OF_A_KIND).forEach(it -> add(alarms, kind, it)));
+    byKind.forEach((kind, notes) ->
+        notes.stream().limit(StuckWork.MOST_OF_A_KIND).forEach(it -> add(alarms, kind, it)));
   }
 
   private static void addSuspended(ArrayNode alarms, ReplicasStatus set) {
@@ -237,11 +231,10 @@ public final class Alarms {
         .map(EntityKey::of)
         .filter(key -> scopes.hasEntity(key.type(), key.id()))
         .limit(StuckWork.MOST_OF_A_KIND)
-        .forEach(
-            key ->
-                add(alarms, kind, String.valueOf(details.get(key.toString())))
-                    .put("type", key.type())
-                    .put("id", key.id()));
+        .forEach(key ->
+            add(alarms, kind, String.valueOf(details.get(key.toString())))
+                .put("type", key.type())
+                .put("id", key.id()));
   }
 
   private static ObjectNode add(ArrayNode alarms, String kind, String detail) {

@@ -30,14 +30,13 @@ final class DatabaseMetrics {
         .name(name)
         .help(help)
         .labelNames("server", "pool")
-        .callback(
-            series ->
-                // URLs that differ only in their options have the same label.
-                group.poolUse().stream()
-                    .collect(
-                        Collectors.groupingBy(
-                            it -> List.of(it.server(), it.pool()), Collectors.summingInt(value)))
-                    .forEach((key, sum) -> series.call(sum.doubleValue(), key.get(0), key.get(1))))
+        .callback(series ->
+            // URLs that differ only in their options have the same label.
+            group.poolUse().stream()
+                .collect(
+                    Collectors.groupingBy(
+                        it -> List.of(it.server(), it.pool()), Collectors.summingInt(value)))
+                .forEach((key, sum) -> series.call(sum.doubleValue(), key.get(0), key.get(1))))
         .register(registry);
   }
 
@@ -47,17 +46,15 @@ final class DatabaseMetrics {
         .help(
             "Time since this worker renewed its partitions' leases on a server; 0 if it has none.")
         .labelNames("server")
-        .callback(
-            series ->
-                leases.ages().forEach((server, age) -> series.call(age.toMillis() / 1e3, server)))
+        .callback(series ->
+            leases.ages().forEach((server, age) -> series.call(age.toMillis() / 1e3, server)))
         .register(registry);
     CounterWithCallback.builder()
         .name("converge_lease_failures")
         .help("Failed attempts to renew or release this worker's leases on a server.")
         .labelNames("server")
-        .callback(
-            series ->
-                leases.failures().forEach((server, sum) -> series.call(sum.doubleValue(), server)))
+        .callback(series ->
+            leases.failures().forEach((server, sum) -> series.call(sum.doubleValue(), server)))
         .register(registry);
   }
 }

@@ -13,13 +13,12 @@ final class FastPathMetrics {
         .name("converge_fast_path_failures")
         .help("Failures of optimizations in this JVM, after which a slower path was used.")
         .labelNames("path", "cause")
-        .callback(
-            series -> {
-              for (FastPath path : FastPath.values()) {
-                series.call((double) path.expectedFailures(), path.label(), "expected");
-                series.call((double) path.unexpectedFailures(), path.label(), "unexpected");
-              }
-            })
+        .callback(series -> {
+          for (FastPath path : FastPath.values()) {
+            series.call((double) path.expectedFailures(), path.label(), "expected");
+            series.call((double) path.unexpectedFailures(), path.label(), "unexpected");
+          }
+        })
         .register(registry);
   }
 }

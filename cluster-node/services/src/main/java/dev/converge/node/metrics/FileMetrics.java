@@ -61,10 +61,9 @@ final class FileMetrics {
         .name(name)
         .help(help)
         .labelNames(label)
-        .callback(
-            series ->
-                counts.forEach(
-                    (value, count) -> series.call((double) files.statistics().get(count), value)))
+        .callback(series ->
+            counts.forEach(
+                (value, count) -> series.call((double) files.statistics().get(count), value)))
         .register(registry);
   }
 }

@@ -40,12 +40,11 @@ final class IndexMetrics {
         .name(name)
         .help(help)
         .labelNames("type", "index")
-        .callback(
-            series -> {
-              for (IndexStatus status : indexes.status()) {
-                series.call((double) value.applyAsLong(status), status.type(), status.name());
-              }
-            })
+        .callback(series -> {
+          for (IndexStatus status : indexes.status()) {
+            series.call((double) value.applyAsLong(status), status.type(), status.name());
+          }
+        })
         .register(registry);
   }
 }

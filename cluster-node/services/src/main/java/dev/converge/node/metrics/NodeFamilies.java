@@ -116,19 +116,17 @@ final class NodeFamilies {
         causes);
     health
         .disk()
-        .ifPresent(
-            disk -> {
-              gauge(
-                  "converge_disk_free_bytes", "Usable space for the data directory.", disk.free());
-              gauge(
-                  "converge_disk_size_bytes",
-                  "Size of the data directory's file system.",
-                  disk.total());
-              gauge(
-                  "converge_disk_low",
-                  "1 if the data directory's disk is almost full.",
-                  bit(disk.isLow()));
-            });
+        .ifPresent(disk -> {
+          gauge("converge_disk_free_bytes", "Usable space for the data directory.", disk.free());
+          gauge(
+              "converge_disk_size_bytes",
+              "Size of the data directory's file system.",
+              disk.total());
+          gauge(
+              "converge_disk_low",
+              "1 if the data directory's disk is almost full.",
+              bit(disk.isLow()));
+        });
   }
 
   private void node(NodeState state) {
@@ -337,13 +335,9 @@ final class NodeFamilies {
 
   private void gauges(String name, String help, String label, Map<String, Double> values) {
     GaugeSnapshot.Builder family = GaugeSnapshot.builder().name(name).help(help);
-    values.forEach(
-        (which, value) ->
-            family.dataPoint(
-                GaugeDataPointSnapshot.builder()
-                    .labels(Labels.of(label, which))
-                    .value(value)
-                    .build()));
+    values.forEach((which, value) ->
+        family.dataPoint(
+            GaugeDataPointSnapshot.builder().labels(Labels.of(label, which)).value(value).build()));
     all.metricSnapshot(family.build());
   }
 

@@ -71,36 +71,28 @@ final class NodeTotals {
   private Map<String, PeerStatus> peerStatus(
       Map<PartitionId, ReplicaSample> open, VersionVector total) {
     Map<String, List<PeerTotals.Link>> links = new TreeMap<>();
-    open.forEach(
-        (id, sample) -> {
-          for (PeerStatus peer : sample.peers().values()) {
-            links
-                .computeIfAbsent(id.nodeName(peer.name()), _ -> new ArrayList<>())
-                .add(new PeerTotals.Link(id, sample.self(), sample.held(), peer));
-          }
-        });
+    open.forEach((id, sample) -> {
+      for (PeerStatus peer : sample.peers().values()) {
+        links
+            .computeIfAbsent(id.nodeName(peer.name()), _ -> new ArrayList<>())
+            .add(new PeerTotals.Link(id, sample.self(), sample.held(), peer));
+      }
+    });
     Map<String, PeerStatus> status = new TreeMap<>();
-    links.forEach(
-        (node, all) ->
-            status.put(
-                node, peers.computeIfAbsent(node, PeerTotals::new).update(all, self, total)));
+    links.forEach((node, all) ->
+        status.put(node, peers.computeIfAbsent(node, PeerTotals::new).update(all, self, total)));
     return status;
   }
 
   private static List<LinkReport> reports(Map<PartitionId, ReplicaSample> open) {
     List<LinkReport> reports = new ArrayList<>();
-    open.forEach(
-        (id, sample) -> {
-          for (LinkReport it : sample.reports()) {
-            reports.add(
-                new LinkReport(
-                    it.kind(),
-                    id.nodeName(it.peer()),
-                    it.origin(),
-                    it.lsn(),
-                    id + ": " + it.detail()));
-          }
-        });
+    open.forEach((id, sample) -> {
+      for (LinkReport it : sample.reports()) {
+        reports.add(
+            new LinkReport(
+                it.kind(), id.nodeName(it.peer()), it.origin(), it.lsn(), id + ": " + it.detail()));
+      }
+    });
     return reports;
   }
 }

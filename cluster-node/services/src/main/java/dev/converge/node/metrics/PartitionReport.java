@@ -26,8 +26,7 @@ record PartitionReport(
         .status()
         .toCompletableFuture()
         .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-        .handle(
-            (status, _) -> new PartitionReport(sample, Optional.ofNullable(status), problem));
+        .handle((status, _) -> new PartitionReport(sample, Optional.ofNullable(status), problem));
   }
 
   PartitionStatus status(PartitionId id) {

@@ -28,15 +28,12 @@ record ProjectionMetrics(FeedReaders readers, LongSupplier wallMillis) {
   private GaugeWithCallback.Builder gauge(ToDoubleFunction<FeedReaders.Reader> value) {
     return GaugeWithCallback.builder()
         .labelNames("projection")
-        .callback(
-            series -> {
-              // A scrape fails on equal labels, and a node may run a projection twice.
-              Map<String, Double> worst = new TreeMap<>();
-              readers
-                  .all()
-                  .forEach(it -> worst.merge(it.name(), value.applyAsDouble(it), Math::max));
-              worst.forEach((name, number) -> series.call(number, name));
-            });
+        .callback(series -> {
+          // A scrape fails on equal labels, and a node may run a projection twice.
+          Map<String, Double> worst = new TreeMap<>();
+          readers.all().forEach(it -> worst.merge(it.name(), value.applyAsDouble(it), Math::max));
+          worst.forEach((name, number) -> series.call(number, name));
+        });
   }
 
   List<StuckWork.Alarm> alarms() {

@@ -74,15 +74,14 @@ final class RegionMetrics {
         .name(name)
         .help(help)
         .labelNames("region", "state")
-        .callback(
-            series -> {
-              RegionView view = views.get();
-              List<String> all = current.apply(view);
-              for (String state : states) {
-                long count = all.stream().filter(state::equals).count();
-                series.call((double) count, view.name(), state);
-              }
-            })
+        .callback(series -> {
+          RegionView view = views.get();
+          List<String> all = current.apply(view);
+          for (String state : states) {
+            long count = all.stream().filter(state::equals).count();
+            series.call((double) count, view.name(), state);
+          }
+        })
         .register(registry);
   }
 }

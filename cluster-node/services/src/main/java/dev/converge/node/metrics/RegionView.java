@@ -58,11 +58,10 @@ public record RegionView(
     workers.stream()
         .filter(Worker::isLive)
         .flatMap(worker -> worker.facts().stream())
-        .forEach(
-            facts ->
-                facts
-                    .regions()
-                    .forEach((other, link) -> regions.merge(other, link, WorkerFacts.Link::plus)));
+        .forEach(facts ->
+            facts
+                .regions()
+                .forEach((other, link) -> regions.merge(other, link, WorkerFacts.Link::plus)));
     return new RegionView(
         name,
         self,

@@ -1,8 +1,8 @@
 package dev.converge.node.metrics;
 
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.EntityKey;
 import dev.converge.replica.entity.SetAsideAlarm;
-import dev.converge.entity.internal.types.Keys;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;
@@ -26,12 +26,11 @@ final class SetAsideMetrics {
   List<StuckWork.Alarm> alarms() {
     return byEntity.get().entrySet().stream()
         .limit(StuckWork.MOST_OF_A_KIND)
-        .map(
-            one ->
-                new StuckWork.Alarm(
-                    AlarmKind.SET_ASIDE,
-                    new EntityKey(Keys.typeOf(one.getKey()), Keys.idOf(one.getKey())),
-                    SetAsideAlarm.describe(one.getValue())))
+        .map(one ->
+            new StuckWork.Alarm(
+                AlarmKind.SET_ASIDE,
+                new EntityKey(Keys.typeOf(one.getKey()), Keys.idOf(one.getKey())),
+                SetAsideAlarm.describe(one.getValue())))
         .toList();
   }
 }

@@ -177,15 +177,13 @@ public final class SyncMetrics {
         .name(name)
         .help(help)
         .labelNames("tenant")
-        .callback(
-            gauge -> {
-              Map<String, Double> values = new HashMap<>();
-              backlogs
-                  .get()
-                  .forEach(
-                      one -> values.merge(label(one.tenant()), value.applyAsDouble(one), merge));
-              values.forEach((tenant, sum) -> gauge.call(sum, tenant));
-            })
+        .callback(gauge -> {
+          Map<String, Double> values = new HashMap<>();
+          backlogs
+              .get()
+              .forEach(one -> values.merge(label(one.tenant()), value.applyAsDouble(one), merge));
+          values.forEach((tenant, sum) -> gauge.call(sum, tenant));
+        })
         .register(registry);
   }
 

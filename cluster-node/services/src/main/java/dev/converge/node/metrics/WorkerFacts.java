@@ -68,21 +68,19 @@ public record WorkerFacts(
             .put("heapMax", heapMax)
             .put("keys", keys);
     ObjectNode hosted = json.putObject("partitions");
-    partitions.forEach(
-        (number, it) ->
-            hosted
-                .putArray(number.toString())
-                .add(it.phase())
-                .add(it.rows())
-                .add(it.finalTime())
-                .add(it.finalityLagMillis()));
+    partitions.forEach((number, it) ->
+        hosted
+            .putArray(number.toString())
+            .add(it.phase())
+            .add(it.rows())
+            .add(it.finalTime())
+            .add(it.finalityLagMillis()));
     // By message, because many partitions usually fail for the same reason.
     ObjectNode failing = json.putObject("problems");
     problems.forEach((number, text) -> failing.withArrayProperty(shortened(text)).add(number));
     ObjectNode others = json.putObject("regions");
-    regions.forEach(
-        (name, link) ->
-            others.putObject(name).put("linked", link.linked()).put("behind", link.rowsBehind()));
+    regions.forEach((name, link) ->
+        others.putObject(name).put("linked", link.linked()).put("behind", link.rowsBehind()));
     return new String(Json.write(json), UTF_8);
   }
 

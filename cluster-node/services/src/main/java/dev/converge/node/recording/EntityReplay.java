@@ -6,34 +6,34 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.BatchPart;
 import dev.converge.edge.protocol.internal.CanonicalJson;
 import dev.converge.edge.protocol.internal.Checksum;
 import dev.converge.edge.protocol.internal.Decision;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.Parts;
-import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.internal.fold.FoldCheckpoint;
 import dev.converge.engine.internal.fold.FoldOptions;
 import dev.converge.engine.internal.fold.IndexedFold;
+import dev.converge.entity.internal.StoredStates;
+import dev.converge.entity.internal.json.Numbers;
+import dev.converge.entity.internal.value.Copies;
 import dev.converge.escrow.Escrow;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.history.EventDecoder;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
-import dev.converge.entity.internal.json.Numbers;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.StoreLimitException;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.StateCodec;
-import dev.converge.entity.internal.StoredStates;
 import dev.converge.replica.snapshot.SnapshotCodec;
-import dev.converge.entity.internal.value.Copies;
 import dev.converge.replica.wire.LoggedEvent;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -256,9 +256,8 @@ final class EntityReplay<C, E, S> {
   private String outcome(List<E> made) {
     return made.stream()
         .map(event -> type.type().events().encode(event))
-        .map(
-            bytes ->
-                text(type.event(type.type().events().decode(bytes))) + " #" + Checksum.of(bytes))
+        .map(bytes ->
+            text(type.event(type.type().events().decode(bytes))) + " #" + Checksum.of(bytes))
         .collect(Collectors.joining(", "));
   }
 

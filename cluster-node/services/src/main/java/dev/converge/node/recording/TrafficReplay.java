@@ -10,11 +10,11 @@ import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.FrameProblem;
 import dev.converge.edge.protocol.internal.Parts;
 import dev.converge.engine.event.OriginId;
+import dev.converge.entity.internal.types.Keys;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
-import dev.converge.entity.internal.types.Keys;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LoggedEvent;
 import java.io.BufferedReader;
@@ -178,12 +178,11 @@ public final class TrafficReplay {
         types.stream()
             .filter(one -> one.type().name().equals(name))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new BadInputException(
-                        "unknown entity type "
-                            + Json.text(name)
-                            + "; pass the node's configuration with --config FILE"));
+            .orElseThrow(() ->
+                new BadInputException(
+                    "unknown entity type "
+                        + Json.text(name)
+                        + "; pass the node's configuration with --config FILE"));
     ReplicaId self = gateway == null ? replicaOf(line) : gateway;
     new EntityReplay<>(type, line, rows, self, findings).run(own);
   }

@@ -49,15 +49,13 @@ record BaseSnapshot(VersionVector dots, HybridTimestamp time) {
   private boolean isIn(Manifest manifest, HotSegments.Rows journal, String key) {
     // A replica's rows leave in their order, so the journal has the rest if it has the next one.
     Map<String, Long> next = new HashMap<>();
-    dots.forEach(
-        (origin, dot) -> {
-          String name = origin.toString();
-          long archived =
-              manifest.dots.getOrDefault(name, manifest.times.containsKey(name) ? dot : 0);
-          if (archived < dot) {
-            next.put(name, archived + 1);
-          }
-        });
+    dots.forEach((origin, dot) -> {
+      String name = origin.toString();
+      long archived = manifest.dots.getOrDefault(name, manifest.times.containsKey(name) ? dot : 0);
+      if (archived < dot) {
+        next.put(name, archived + 1);
+      }
+    });
     // This is all that a manifest without dots can tell.
     boolean hasLast = manifest.times.values().stream().anyMatch(last -> last >= time.packed());
     long position = 0;

@@ -1,10 +1,10 @@
 package dev.converge.node.telemetry;
 
 import dev.converge.crdt.internal.Sha256;
-import dev.converge.node.json.Json;
-import dev.converge.replica.logging.Loggers;
 import dev.converge.entity.internal.platform.DurableFiles;
 import dev.converge.entity.internal.platform.PrivateFiles;
+import dev.converge.node.json.Json;
+import dev.converge.replica.logging.Loggers;
 import dev.converge.telemetry.TelemetryType;
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;

@@ -70,11 +70,9 @@ final class HotSegments {
 
   boolean hasNext() {
     do {
-      page.removeIf(
-          row ->
-              Erased.shows(row.event())
-                  || row.event().time().packed()
-                      <= manifest.times.getOrDefault(row.replica(), -1L));
+      page.removeIf(row ->
+          Erased.shows(row.event())
+              || row.event().time().packed() <= manifest.times.getOrDefault(row.replica(), -1L));
     } while (page.isEmpty() && fetch(PAGE));
     return !page.isEmpty();
   }

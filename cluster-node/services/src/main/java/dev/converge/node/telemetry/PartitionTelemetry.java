@@ -1,6 +1,7 @@
 package dev.converge.node.telemetry;
 
 import dev.converge.engine.internal.membership.ReplicaLifecycle;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityUnavailableException;
@@ -10,7 +11,6 @@ import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.requests.NodeRequests;
 import dev.converge.replica.threads.Failures;
 import dev.converge.replica.threads.ThreadScheduler;
-import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.wire.Erased;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
@@ -211,14 +211,13 @@ final class PartitionTelemetry {
       return true; // any id can be erased, but only a device has readings
     }
     try {
-      return change(
-          () -> {
-            if (entities.isErased(TelemetryType.TYPE, device)) {
-              tiers.erase(device);
-              return true;
-            }
-            return !worker.isShutdown() && tiers.archive(device, position);
-          });
+      return change(() -> {
+        if (entities.isErased(TelemetryType.TYPE, device)) {
+          tiers.erase(device);
+          return true;
+        }
+        return !worker.isShutdown() && tiers.archive(device, position);
+      });
     } catch (IOException | RuntimeException e) {
       LOG.warn(
           "cannot update the cold telemetry of {}, so its segments remain in the journal:" + " {}",

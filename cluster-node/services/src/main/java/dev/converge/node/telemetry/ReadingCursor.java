@@ -1,9 +1,9 @@
 package dev.converge.node.telemetry;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.entity.internal.telemetry.ReadingMigrator;
 import dev.converge.node.json.Json;
 import dev.converge.telemetry.Reading;
-import dev.converge.entity.internal.telemetry.ReadingMigrator;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -50,10 +50,8 @@ public final class ReadingCursor implements Closeable {
     this.cold = cold;
     this.files =
         manifest.files.stream()
-            .filter(
-                one ->
-                    one.received() >= forgottenBefore
-                        && query.overlaps(one.earliest(), one.latest()))
+            .filter(one ->
+                one.received() >= forgottenBefore && query.overlaps(one.earliest(), one.latest()))
             .iterator();
     this.hot = new HotSegments(journal, query.device(), manifest);
     this.forgottenBefore = forgottenBefore;

@@ -1,21 +1,21 @@
 package dev.converge.node.telemetry;
 
+import dev.converge.entity.internal.platform.PrivateFiles;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.TelemetryConfig;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
-import dev.converge.replica.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.replica.Partition;
 import dev.converge.replica.Partitions;
 import dev.converge.replica.entity.LocalRef;
 import dev.converge.replica.journal.BackupPart;
 import dev.converge.replica.journal.JournalDatabase;
 import dev.converge.replica.logging.Loggers;
-import dev.converge.entity.internal.platform.PrivateFiles;
 import dev.converge.replica.threads.ThreadScheduler;
-import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.wire.LogRow;
 import dev.converge.telemetry.ReadingSchemas;
 import dev.converge.telemetry.TelemetryType;
@@ -86,18 +86,16 @@ public final class TelemetryService implements AutoCloseable {
                     cold,
                     partitions.layout(),
                     () -> TelemetryTiers.forgottenBefore(config, wallMillis)));
-        partitions.onOpen(
-            partition -> {
-              Path root = cold.root(partition.id());
-              PrivateFiles.restrict(root);
-              HotSegments.Journal journal = journalOf(partition.database());
-              service.attach(
-                  partition,
-                  new TelemetryTiers(journal, root, config, telemetry.schemas(), wallMillis),
-                  cold.lock(partition.id()));
-            });
-        long pause =
-            Math.clamp(config.hot().toMillis() / 10, SHORTEST_PAUSE, LONGEST_PAUSE);
+        partitions.onOpen(partition -> {
+          Path root = cold.root(partition.id());
+          PrivateFiles.restrict(root);
+          HotSegments.Journal journal = journalOf(partition.database());
+          service.attach(
+              partition,
+              new TelemetryTiers(journal, root, config, telemetry.schemas(), wallMillis),
+              cold.lock(partition.id()));
+        });
+        long pause = Math.clamp(config.hot().toMillis() / 10, SHORTEST_PAUSE, LONGEST_PAUSE);
         service.worker.repeat(
             Duration.ofMillis(SHORTEST_PAUSE + pause),
             Duration.ofMillis(pause),
@@ -125,11 +123,10 @@ public final class TelemetryService implements AutoCloseable {
     PartitionTelemetry own = new PartitionTelemetry(partition, tiers, lock, worker);
     partition.database().addRowListener(rows -> rows.forEach(own::committed));
     attached.put(number, own);
-    partition.onClose(
-        () -> {
-          attached.remove(number, own);
-          own.close();
-        });
+    partition.onClose(() -> {
+      attached.remove(number, own);
+      own.close();
+    });
     own.sweepUntilComplete(Duration.ofMillis(SHORTEST_PAUSE));
   }
 

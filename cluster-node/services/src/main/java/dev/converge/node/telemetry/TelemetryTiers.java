@@ -1,8 +1,8 @@
 package dev.converge.node.telemetry;
 
+import dev.converge.entity.internal.telemetry.ReadingMigrator;
 import dev.converge.node.config.TelemetryConfig;
 import dev.converge.replica.logging.Loggers;
-import dev.converge.entity.internal.telemetry.ReadingMigrator;
 import dev.converge.telemetry.ReadingSchemas;
 import java.io.IOException;
 import java.nio.file.Path;

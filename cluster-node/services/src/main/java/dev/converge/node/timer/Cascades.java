@@ -1,26 +1,26 @@
 package dev.converge.node.timer;
 
+import dev.converge.entity.internal.builtin.Document;
+import dev.converge.entity.internal.builtin.Document.Status;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.access.Families;
 import dev.converge.node.access.UserGroups;
 import dev.converge.node.config.internal.TimerSettings;
-import dev.converge.entity.internal.builtin.Document;
-import dev.converge.entity.internal.builtin.Document.Status;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.Chain;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
-import dev.converge.replica.Partitions;
 import dev.converge.pekko.PreconditionFailedException;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
+import dev.converge.replica.Partitions;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.remote.Region;
 import dev.converge.replica.threads.Failures;
 import dev.converge.replica.threads.ThreadScheduler;
-import dev.converge.entity.internal.types.Keys;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -76,14 +76,12 @@ public final class Cascades implements AutoCloseable {
   /** Starts to sweep every partition that is open or opens later. */
   public void start(Partitions partitions, TimerPlacement placement, TimerSettings settings) {
     long connectMillis = settings.takeoverDelay().toMillis();
-    partitions.onOpen(
-        partition -> {
-          PartitionTimers in =
-              new PartitionTimers(partition, connectMillis, thread, thread.millis());
-          Sweep sweep = new Sweep(in, placement);
-          open.put(in.number(), sweep);
-          partition.onClose(() -> open.remove(in.number(), sweep));
-        });
+    partitions.onOpen(partition -> {
+      PartitionTimers in = new PartitionTimers(partition, connectMillis, thread, thread.millis());
+      Sweep sweep = new Sweep(in, placement);
+      open.put(in.number(), sweep);
+      partition.onClose(() -> open.remove(in.number(), sweep));
+    });
     thread.repeat(TICK, TICK, () -> open.values().forEach(Sweep::runIfDue));
   }
 

@@ -8,16 +8,16 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
 import dev.converge.entity.internal.builtin.Document;
 import dev.converge.entity.internal.builtin.Document.Status;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.Chain.Link;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
-import dev.converge.replica.Partition;
 import dev.converge.pekko.RunOptions;
+import dev.converge.replica.Partition;
 import dev.converge.replica.entity.LocalRef;
 import dev.converge.replica.logging.Loggers;
-import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
 import java.nio.charset.StandardCharsets;
@@ -240,10 +240,9 @@ final class CycleRepair {
                         .getAt(held)
                         .toCompletableFuture()
                         .join()
-                        .orElseThrow(
-                            () ->
-                                new IllegalStateException(
-                                    Keys.shown(key) + " cannot be read in full"))));
+                        .orElseThrow(() ->
+                            new IllegalStateException(
+                                Keys.shown(key) + " cannot be read in full"))));
   }
 
   @SuppressWarnings("unchecked") // only documents get commands

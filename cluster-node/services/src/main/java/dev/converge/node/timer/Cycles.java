@@ -1,5 +1,6 @@
 package dev.converge.node.timer;
 
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.access.UserGroups;
 import dev.converge.node.config.internal.TimerSettings;
 import dev.converge.node.entity.HostedType;
@@ -9,7 +10,6 @@ import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.remote.Region;
 import dev.converge.replica.threads.Failures;
 import dev.converge.replica.threads.ThreadScheduler;
-import dev.converge.entity.internal.types.Keys;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -60,13 +60,11 @@ public final class Cycles implements AutoCloseable {
   /** Starts to watch every partition that is open or opens later. */
   public void start(Partitions partitions, TimerSettings settings) {
     long connectMillis = settings.takeoverDelay().toMillis();
-    partitions.onOpen(
-        partition -> {
-          PartitionTimers in =
-              new PartitionTimers(partition, connectMillis, thread, thread.millis());
-          open.put(in, new HashMap<>());
-          partition.onClose(() -> open.remove(in));
-        });
+    partitions.onOpen(partition -> {
+      PartitionTimers in = new PartitionTimers(partition, connectMillis, thread, thread.millis());
+      open.put(in, new HashMap<>());
+      partition.onClose(() -> open.remove(in));
+    });
     thread.repeat(TICK, TICK, () -> open.forEach(this::check));
   }
 

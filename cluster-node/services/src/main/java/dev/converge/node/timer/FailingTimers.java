@@ -62,11 +62,10 @@ final class FailingTimers {
       Set<Key> listed = due.stream().map(Key::of).collect(Collectors.toCollection(HashSet::new));
       failures
           .values()
-          .removeIf(
-              it ->
-                  it.key().partition() == partition
-                      && it.retry().isBefore(until)
-                      && !listed.contains(it.key()));
+          .removeIf(it ->
+              it.key().partition() == partition
+                  && it.retry().isBefore(until)
+                  && !listed.contains(it.key()));
     }
   }
 

@@ -4,18 +4,18 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.internal.replica.TimerItem;
+import dev.converge.entity.internal.EntityTimer;
 import dev.converge.node.index.internal.IndexDefinition;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.CommandTooLateException;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityRef;
-import dev.converge.entity.internal.EntityTimer;
 import dev.converge.pekko.EntityType;
-import dev.converge.replica.Partition;
 import dev.converge.pekko.PreconditionFailedException;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.SessionToken;
+import dev.converge.replica.Partition;
 import dev.converge.replica.threads.Failures;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -146,11 +146,9 @@ record Firing<C, E, S>(EntityType<C, E, S> type, EntityTimer<C, S> timer, IndexD
       // and those from which the entry was made, or a timer could be taken for cancelled.
       ReadLevel stored = ReadLevel.session(SessionToken.of(partition.database().held()));
       return ref.get(stored, null)
-          .thenCompose(
-              read ->
-                  check(
-                      new ItemFiring<>(type, entity, timer, ref, read, now, finalMillis, self),
-                      entry))
+          .thenCompose(read ->
+              check(
+                  new ItemFiring<>(type, entity, timer, ref, read, now, finalMillis, self), entry))
           .exceptionally(error -> Attempt.of(Result.failed(error, "", entry.time())));
     } catch (RuntimeException e) {
       return completedFuture(Attempt.of(Result.failed(e, "", entry.time())));
@@ -195,16 +193,14 @@ record Firing<C, E, S>(EntityType<C, E, S> type, EntityTimer<C, S> timer, IndexD
         break;
       }
       fired =
-          fired.thenCompose(
-              count ->
-                  count == MAX_FIRED
-                      ? completedFuture(count)
-                      : firing.fire(item).thenApply(result -> count + add(result, results)));
+          fired.thenCompose(count ->
+              count == MAX_FIRED
+                  ? completedFuture(count)
+                  : firing.fire(item).thenApply(result -> count + add(result, results)));
     }
-    return fired.thenApply(
-        _ ->
-            new Attempt(
-                results, results.size() < items.size() ? items.get(results.size()).due() : null));
+    return fired.thenApply(_ ->
+        new Attempt(
+            results, results.size() < items.size() ? items.get(results.size()).due() : null));
   }
 
   /** Returns the number of firings in the result. */

@@ -7,17 +7,17 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.internal.replica.TimerItem;
 import dev.converge.engine.internal.replica.TimerRepeats;
+import dev.converge.entity.internal.EntityTimer;
+import dev.converge.entity.internal.value.Copies;
 import dev.converge.node.timer.Firing.Result;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
-import dev.converge.entity.internal.EntityTimer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.PreconditionFailedException;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.RunOptions;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.value.Copies;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,9 +50,8 @@ record ItemFiring<C, E, S>(
     }
     return completedFuture(item)
         .thenCompose(_ -> run(item, 1, _ -> true))
-        .thenCompose(
-            first ->
-                first.outcome() == Outcome.DUPLICATE ? repeat(item, first) : completedFuture(first))
+        .thenCompose(first ->
+            first.outcome() == Outcome.DUPLICATE ? repeat(item, first) : completedFuture(first))
         .exceptionally(error -> Result.failed(error, item.key(), item.due()));
   }
 
@@ -64,17 +63,16 @@ record ItemFiring<C, E, S>(
         at -> repeats.endsDueTime(item, at.state(), self, at.version(), time, now);
     long events = CausalContext.of(read.version()).size();
     return ref.history(Math.clamp(events - 1, 0, Integer.MAX_VALUE), 1)
-        .thenCompose(
-            last -> {
-              boolean sawAll =
-                  last.events().stream()
-                      .anyMatch(it -> TimerRepeats.sawAll(it.event(), item, read.version()));
-              if (sawAll || !endsDueTime.test(read)) {
-                return completedFuture(duplicate);
-              }
-              return TimerRules.nextRound(round -> hasFired(item, round))
-                  .thenCompose(round -> run(item, round, endsDueTime));
-            });
+        .thenCompose(last -> {
+          boolean sawAll =
+              last.events().stream()
+                  .anyMatch(it -> TimerRepeats.sawAll(it.event(), item, read.version()));
+          if (sawAll || !endsDueTime.test(read)) {
+            return completedFuture(duplicate);
+          }
+          return TimerRules.nextRound(round -> hasFired(item, round))
+              .thenCompose(round -> run(item, round, endsDueTime));
+        });
   }
 
   private TimerRepeats<S, E, Instant> repeats() {
@@ -103,11 +101,10 @@ record ItemFiring<C, E, S>(
     RunOptions options = RunOptions.LOCAL.withRequest(item.request(round));
     return ref.runIf(_ -> false, timer.commandOf(item), options)
         .thenApply(_ -> true)
-        .exceptionallyCompose(
-            error ->
-                Failures.cause(error) instanceof PreconditionFailedException
-                    ? completedFuture(false)
-                    : CompletableFuture.failedFuture(error));
+        .exceptionallyCompose(error ->
+            Failures.cause(error) instanceof PreconditionFailedException
+                ? completedFuture(false)
+                : CompletableFuture.failedFuture(error));
   }
 
   private CompletionStage<Result> run(

@@ -3,19 +3,19 @@ package dev.converge.node.timer;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.EntityLifetime;
+import dev.converge.entity.internal.EntityLifetime.Stage;
 import dev.converge.node.index.internal.IndexDefinition;
 import dev.converge.node.timer.Firing.Attempt;
 import dev.converge.node.timer.Firing.Result;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.EntityAnswer;
-import dev.converge.entity.internal.EntityLifetime;
-import dev.converge.entity.internal.EntityLifetime.Stage;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
-import dev.converge.replica.Partition;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
+import dev.converge.replica.Partition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -100,26 +100,25 @@ record StageFiring<C, E, S>(
     VersionVector floor = partition.replicas().frontier().floor();
 
     return ref.get(ReadLevel.session(SessionToken.of(partition.database().held())), null)
-        .thenCompose(
-            read -> {
-              OptionalLong written = writes.writtenBy(read);
-              if (written.isEmpty()) {
-                return result(Outcome.MOVED, now);
-              }
-              Instant due = due(read, written.getAsLong()).orElse(null);
-              if (read.parked() > 0) {
-                String why = "it has events that this node's code cannot read; upgrade this node";
-                return completedFuture(
-                    new Result(Outcome.WAITING, "", now, new IllegalStateException(why)));
-              }
-              if (due == null) {
-                return result(Outcome.CANCELLED, now);
-              }
-              if (awaitsFloor && !due.isAfter(now) && !floor.covers(read.token().positions())) {
-                return result(Outcome.MOVED, now.plus(FLOOR_PAUSE));
-              }
-              return withGrace(ref, read, due).thenCompose(at -> runAt(in, ref, read, at, now));
-            });
+        .thenCompose(read -> {
+          OptionalLong written = writes.writtenBy(read);
+          if (written.isEmpty()) {
+            return result(Outcome.MOVED, now);
+          }
+          Instant due = due(read, written.getAsLong()).orElse(null);
+          if (read.parked() > 0) {
+            String why = "it has events that this node's code cannot read; upgrade this node";
+            return completedFuture(
+                new Result(Outcome.WAITING, "", now, new IllegalStateException(why)));
+          }
+          if (due == null) {
+            return result(Outcome.CANCELLED, now);
+          }
+          if (awaitsFloor && !due.isAfter(now) && !floor.covers(read.token().positions())) {
+            return result(Outcome.MOVED, now.plus(FLOOR_PAUSE));
+          }
+          return withGrace(ref, read, due).thenCompose(at -> runAt(in, ref, read, at, now));
+        });
   }
 
   private CompletionStage<Instant> withGrace(
@@ -140,9 +139,8 @@ record StageFiring<C, E, S>(
     }
     // The decision on a conflict is an event, so it brings the entity back into the index.
     return ref.conflicts()
-        .thenCompose(
-            open ->
-                open.isEmpty() ? fire(in, ref, read, due, now) : result(Outcome.CANCELLED, due));
+        .thenCompose(open ->
+            open.isEmpty() ? fire(in, ref, read, due, now) : result(Outcome.CANCELLED, due));
   }
 
   private boolean mayDelete(PartitionTimers in, Instant due) {

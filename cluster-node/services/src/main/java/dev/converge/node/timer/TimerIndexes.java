@@ -1,7 +1,7 @@
 package dev.converge.node.timer;
 
-import dev.converge.node.index.internal.IndexDefinition;
 import dev.converge.entity.internal.EntityLifetime;
+import dev.converge.node.index.internal.IndexDefinition;
 import dev.converge.pekko.EntityType;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -80,9 +80,8 @@ final class TimerQueue {
 
   /** Notes that a read of a partition's indexes begins. Each partition has one read at a time. */
   void reading(int partition) {
-    busy.replaceAll(
-        (entity, phase) ->
-            entity.partition() == partition && phase == Phase.FINISHED ? Phase.SETTLED : phase);
+    busy.replaceAll((entity, phase) ->
+        entity.partition() == partition && phase == Phase.FINISHED ? Phase.SETTLED : phase);
   }
 
   /**

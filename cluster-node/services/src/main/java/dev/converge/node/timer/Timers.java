@@ -7,8 +7,8 @@ import dev.converge.node.metrics.StuckWork;
 import dev.converge.node.metrics.TimerMetrics;
 import dev.converge.replica.Partition;
 import dev.converge.replica.Partitions;
-import dev.converge.replica.remote.Region;
 import dev.converge.replica.clock.ClockVote;
+import dev.converge.replica.remote.Region;
 import dev.converge.replica.threads.Failures;
 import dev.converge.replica.threads.ThreadScheduler;
 import java.time.Duration;
@@ -89,12 +89,11 @@ public final class Timers implements AutoCloseable {
         metrics.declare(firing.type().name(), firing.name(), outcome.label());
       }
     }
-    partitions.onOpen(
-        partition -> {
-          WriteWatch writes = timers.deletes() ? WriteWatch.start(partition) : null;
-          run(() -> opened(partition, writes));
-          partition.onClose(() -> run(() -> closed(partition)));
-        });
+    partitions.onOpen(partition -> {
+      WriteWatch writes = timers.deletes() ? WriteWatch.start(partition) : null;
+      run(() -> opened(partition, writes));
+      partition.onClose(() -> run(() -> closed(partition)));
+    });
     int count = partitions.layout().count();
     thread.repeat(Duration.ZERO, READ_PAUSE, () -> readAll(count));
     thread.repeat(START_PAUSE, START_PAUSE, () -> queue.start(thread.millis()).forEach(this::fire));

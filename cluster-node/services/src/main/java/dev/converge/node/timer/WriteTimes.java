@@ -2,9 +2,9 @@ package dev.converge.node.timer;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.replica.clock.ClockVote;
 import dev.converge.replica.membership.codec.VersionedReader;
 import dev.converge.replica.membership.codec.VersionedWriter;
-import dev.converge.replica.clock.ClockVote;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package dev.converge.node.timer;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.replica.Partition;
-import dev.converge.replica.journal.JournalDatabase;
-import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.clock.ClockVote;
 import dev.converge.replica.clock.MachineClock;
-import dev.converge.entity.internal.types.WireException;
+import dev.converge.replica.journal.JournalDatabase;
+import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
@@ -69,9 +69,7 @@ final class WriteWatch {
   static WriteWatch start(Partition partition) {
     WriteWatch watch = new WriteWatch(partition);
     partition.database().addRowListener(watch::committed);
-    partition
-        .link()
-        .onAsk(STATE, (_, _) -> CompletableFuture.completedFuture(watch.encode()));
+    partition.link().onAsk(STATE, (_, _) -> CompletableFuture.completedFuture(watch.encode()));
     partition.onClose(watch::close);
     return watch;
   }
@@ -151,11 +149,10 @@ final class WriteWatch {
       saved = times.certain();
       database
           .putState(STATE, times.encode())
-          .exceptionally(
-              error -> {
-                LOG.debug("cannot store the times of late writes; the next save repeats it", error);
-                return null;
-              });
+          .exceptionally(error -> {
+            LOG.debug("cannot store the times of late writes; the next save repeats it", error);
+            return null;
+          });
     }
   }
 

@@ -6,10 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.converge.node.cluster.internal.HttpCalls;
 import dev.converge.node.config.internal.WebhookSettings;
-import dev.converge.node.types.GuardedType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.CaCertificates;
+import dev.converge.node.types.GuardedType;
 import dev.converge.replica.entity.ChangeReceiver;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -133,14 +133,13 @@ public final class Webhook implements ChangeReceiver {
               return response.statusCode();
             })
         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .handle(
-            (status, error) -> {
-              if (error == null && status / 100 == 2) {
-                return status;
-              }
-              sent.cancel(true);
-              throw new CompletionException(new IOException(settings + " " + why(status, error)));
-            });
+        .handle((status, error) -> {
+          if (error == null && status / 100 == 2) {
+            return status;
+          }
+          sent.cancel(true);
+          throw new CompletionException(new IOException(settings + " " + why(status, error)));
+        });
   }
 
   @SuppressWarnings("unchecked") // the change is of that type

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.internal.Filter;
+import dev.converge.entity.internal.builtin.Document.Status;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.derived.Renewal;
-import dev.converge.entity.internal.builtin.Document.Status;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.Chain.Link;
 import dev.converge.replica.journal.JournalGroup;
@@ -146,11 +146,10 @@ class GroupFileTest {
               List.of(
                   Filter.all("job", ""), Filter.all("job", "north/"), Filter.of("job", "north/1")));
       List<String> visited = new ArrayList<>();
-      file.read(
-          reads -> {
-            reads.visit(Set.of("a", "b"), want, "", 100, (key, in) -> visited.add(in));
-            return true;
-          });
+      file.read(reads -> {
+        reads.visit(Set.of("a", "b"), want, "", 100, (key, in) -> visited.add(in));
+        return true;
+      });
       assertThat(visited).containsExactlyInAnyOrder("a", "b");
     }
   }

@@ -35,14 +35,13 @@ class LinkCacheTest {
     reads = 0;
     Chain chain =
         Chain.of(link(depth))
-            .completeAsync(
-                key ->
-                    cache.get(
-                        key,
-                        level -> {
-                          reads++;
-                          return CompletableFuture.completedFuture(link(Integer.parseInt(key)));
-                        }))
+            .completeAsync(key ->
+                cache.get(
+                    key,
+                    level -> {
+                      reads++;
+                      return CompletableFuture.completedFuture(link(Integer.parseInt(key)));
+                    }))
             .toCompletableFuture()
             .join();
     assertThat(chain.readers()).containsExactly("team");

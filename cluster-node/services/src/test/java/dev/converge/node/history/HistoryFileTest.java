@@ -9,10 +9,10 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.node.entity.CartEvent;
 import dev.converge.node.entity.CartType;
 import dev.converge.node.json.BadInputException;
-import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.wire.EventRecordCodec;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -96,7 +96,8 @@ class HistoryFileTest {
   void aFileOfThePublicWriterIsReadToo() throws IOException {
     HistoryFile file = new HistoryFile("cart", "c", List.of(TEA, CHECKOUT, MILK));
     StringWriter out = new StringWriter();
-    dev.converge.replica.replay.HistoryFile.write("cart", "c", file.history().rows().iterator(), out);
+    dev.converge.replica.replay.HistoryFile.write(
+        "cart", "c", file.history().rows().iterator(), out);
     assertThat(out.toString()).contains("\"payload\":");
     assertThat(read(out.toString())).isEqualTo(file);
   }

@@ -20,11 +20,10 @@ class LossMetricsTest {
     Instant loss = Instant.parse("2026-05-04T09:41:07Z");
     assertThat(alarms(loss, Duration.ofDays(7).minusMillis(1)))
         .singleElement()
-        .satisfies(
-            alarm -> {
-              assertThat(alarm.kind()).isEqualTo(AlarmKind.LOST_COMMITS);
-              assertThat(alarm.detail()).contains("2026-05-04T09:41:07Z");
-            });
+        .satisfies(alarm -> {
+          assertThat(alarm.kind()).isEqualTo(AlarmKind.LOST_COMMITS);
+          assertThat(alarm.detail()).contains("2026-05-04T09:41:07Z");
+        });
     assertThat(alarms(loss, Duration.ofDays(7))).isEmpty();
   }
 

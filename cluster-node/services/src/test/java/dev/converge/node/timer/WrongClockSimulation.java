@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.AuthorOnNode;
 import dev.converge.node.entity.LeaseType;
 import dev.converge.node.entity.LeaseType.State;
 import dev.converge.pekko.CommandAuthor;
@@ -11,7 +12,6 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.replica.clock.ClockVote;
 import dev.converge.replica.clock.PeerClock;
-import dev.converge.entity.internal.types.AuthorOnNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -89,13 +89,12 @@ final class WrongClockSimulation {
 
     ClockVote vote() {
       Map<String, PeerClock> clocks = new TreeMap<>();
-      heard.forEach(
-          (name, it) -> {
-            if (now - it.at() < LOST_AFTER) {
-              long time = now + it.offset();
-              clocks.put(name, new PeerClock(time, time, 2 * TRANSIT, now - it.at()));
-            }
-          });
+      heard.forEach((name, it) -> {
+        if (now - it.at() < LOST_AFTER) {
+          long time = now + it.offset();
+          clocks.put(name, new PeerClock(time, time, 2 * TRANSIT, now - it.at()));
+        }
+      });
       return ClockVote.of(now + error, nodes.size(), clocks).after(settled);
     }
 
@@ -178,11 +177,10 @@ final class WrongClockSimulation {
       case 5 -> now += pick(SPANS);
       case 6 -> suspend(nodes.get(firstWrong % nodes.size()), pick(SPANS));
       default ->
-          nodes.forEach(
-              it -> {
-                it.side = 0;
-                it.isUp = true;
-              });
+          nodes.forEach(it -> {
+            it.side = 0;
+            it.isUp = true;
+          });
     }
   }
 
@@ -234,12 +232,11 @@ final class WrongClockSimulation {
     node.settled = vote;
     for (Node peer : nodes) {
       if (node.reaches(peer) && !node.held.covers(peer.held)) {
-        logs.forEach(
-            (origin, log) -> {
-              while (node.held.get(origin) < peer.held.get(origin)) {
-                node.store(log.get((int) node.held.get(origin)), vote);
-              }
-            });
+        logs.forEach((origin, log) -> {
+          while (node.held.get(origin) < peer.held.get(origin)) {
+            node.store(log.get((int) node.held.get(origin)), vote);
+          }
+        });
       }
     }
     if (writes && random.nextInt(20) == 0) {

@@ -42,11 +42,10 @@ public final class DistributedData implements Extension {
   public static <A, B extends ReplicatedData> Behavior<A> withReplicatorMessageAdapter(
       Function<ReplicatorMessageAdapter<A, B>, Behavior<A>> factory) {
     Duration timeout = ViewActor.LIMIT.multipliedBy(3);
-    return Behaviors.setup(
-        context ->
-            factory.apply(
-                new ReplicatorMessageAdapter<>(
-                    context, get(context.getSystem()).replicator(), timeout)));
+    return Behaviors.setup(context ->
+        factory.apply(
+            new ReplicatorMessageAdapter<>(
+                context, get(context.getSystem()).replicator(), timeout)));
   }
 
   /** Returns the replicator. It and its subscriptions outlive restarts of the node. */

@@ -2,8 +2,8 @@ package dev.converge.node.ddata;
 
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.causal.CausalCrdt;
-import dev.converge.node.store.internal.NestedValues;
 import dev.converge.node.store.StoreType;
+import dev.converge.node.store.internal.NestedValues;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

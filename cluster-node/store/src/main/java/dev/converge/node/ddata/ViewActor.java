@@ -82,18 +82,15 @@ final class ViewActor {
   }
 
   static Behavior<Command> create() {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> {
-                  ViewActor actor = new ViewActor(context);
-                  timers.startTimerWithFixedDelay(
-                      new Task(actor.responses::releaseIfStalled), STALL_CHECK);
-                  return Behaviors.receive(Command.class)
-                      .onAnyMessage(actor::onCommand)
-                      .onSignal(Terminated.class, actor::onTerminated)
-                      .build();
-                }));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> {
+          ViewActor actor = new ViewActor(context);
+          timers.startTimerWithFixedDelay(new Task(actor.responses::releaseIfStalled), STALL_CHECK);
+          return Behaviors.receive(Command.class)
+              .onAnyMessage(actor::onCommand)
+              .onSignal(Terminated.class, actor::onTerminated)
+              .build();
+        }));
   }
 
   /** Called by the store's replicator. */
@@ -174,8 +171,7 @@ final class ViewActor {
         update.key(),
         true,
         level,
-        (_, replyTo) ->
-            to.update(update, Objects.requireNonNull(existence.get()), level, replyTo),
+        (_, replyTo) -> to.update(update, Objects.requireNonNull(existence.get()), level, replyTo),
         respond(level, update.replyTo(), outcome -> to.updated(outcome, isMet)));
   }
 
@@ -223,14 +219,13 @@ final class ViewActor {
     boolean blocks = isLocal(level);
     Function<Object, Command> finish =
         outcome ->
-            new Task(
-                () -> {
-                  inFlight--;
-                  onOutcome.accept(outcome);
-                  if (blocks) {
-                    keys.finished(key.id());
-                  }
-                });
+            new Task(() -> {
+              inFlight--;
+              onOutcome.accept(outcome);
+              if (blocks) {
+                keys.finished(key.id());
+              }
+            });
     // The scheduler refuses very long delays.
     Duration timeout = Collections.min(List.of(level.timeout(), Duration.ofDays(1))).plus(LIMIT);
     keys.submit(
@@ -260,12 +255,11 @@ final class ViewActor {
         ReplicatorSupport.spawnSubscriber(
             context,
             change ->
-                new Task(
-                    () -> {
-                      if (children.containsKey(request.key())) {
-                        responses.reserve().accept(() -> subscriber.tell(to.changed(change)));
-                      }
-                    }));
+                new Task(() -> {
+                  if (children.containsKey(request.key())) {
+                    responses.reserve().accept(() -> subscriber.tell(to.changed(change)));
+                  }
+                }));
     children.put(request.key(), child);
     context.watch(subscriber);
     keys.submit(request.key().id(), false, false, () -> replicator.tell(to.subscribe(child)));

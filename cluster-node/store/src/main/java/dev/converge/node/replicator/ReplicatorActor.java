@@ -49,23 +49,22 @@ final class ReplicatorActor {
   }
 
   static Behavior<Command> create(Supplier<DistributedData> store) {
-    return Behaviors.setup(
-        context -> {
-          ReplicatorActor actor = new ReplicatorActor(context, store);
-          return Behaviors.receive(
-              (_, command) -> {
-                actor.onCommand(command);
-                return Behaviors.same();
-              },
-              (_, signal) -> {
-                if (signal instanceof Terminated stopped) {
-                  close(actor.subscribers.remove(stopped.getRef()));
-                } else if (signal instanceof PostStop) {
-                  actor.subscribers.values().forEach(ReplicatorActor::close);
-                }
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.setup(context -> {
+      ReplicatorActor actor = new ReplicatorActor(context, store);
+      return Behaviors.receive(
+          (_, command) -> {
+            actor.onCommand(command);
+            return Behaviors.same();
+          },
+          (_, signal) -> {
+            if (signal instanceof Terminated stopped) {
+              close(actor.subscribers.remove(stopped.getRef()));
+            } else if (signal instanceof PostStop) {
+              actor.subscribers.values().forEach(ReplicatorActor::close);
+            }
+            return Behaviors.same();
+          });
+    });
   }
 
   private static void close(@Nullable Map<Key<?>, Follower<?>> followers) {
@@ -159,17 +158,14 @@ final class ReplicatorActor {
       ActorRef<Command> self = context.getSelf();
       var system = context.getSystem();
       Failures.attempt(this::subscribe)
-          .whenComplete(
-              (_, _) -> {
-                if (!isClosed) {
-                  system
-                      .scheduler()
-                      .scheduleOnce(
-                          RENEWAL_DELAY,
-                          () -> self.tell(new Renew(this)),
-                          system.executionContext());
-                }
-              });
+          .whenComplete((_, _) -> {
+            if (!isClosed) {
+              system
+                  .scheduler()
+                  .scheduleOnce(
+                      RENEWAL_DELAY, () -> self.tell(new Renew(this)), system.executionContext());
+            }
+          });
     }
 
     private CompletionStage<Void> subscribe() {

@@ -1,7 +1,5 @@
 package dev.converge.node.replicator;
 
-import dev.converge.node.replicator.internal.ReplicatorSupport;
-
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.node.replicator.Replicator.Command;
 import dev.converge.node.replicator.Replicator.Delete;
@@ -13,6 +11,7 @@ import dev.converge.node.replicator.Replicator.SubscribeResponse;
 import dev.converge.node.replicator.Replicator.Unsubscribe;
 import dev.converge.node.replicator.Replicator.Update;
 import dev.converge.node.replicator.Replicator.UpdateResponse;
+import dev.converge.node.replicator.internal.ReplicatorSupport;
 import dev.converge.node.store.Key;
 import java.time.Duration;
 import java.util.HashMap;

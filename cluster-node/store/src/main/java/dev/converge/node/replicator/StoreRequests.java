@@ -23,7 +23,6 @@ import dev.converge.node.replicator.Replicator.WriteAll;
 import dev.converge.node.replicator.Replicator.WriteConsistency;
 import dev.converge.node.replicator.Replicator.WriteLocal;
 import dev.converge.node.replicator.Replicator.WriteMajority;
-import dev.converge.node.store.internal.CheckedUpdate;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.Key;
@@ -32,6 +31,7 @@ import dev.converge.node.store.Mutation;
 import dev.converge.node.store.NoRightsException;
 import dev.converge.node.store.QuorumNotReachedException;
 import dev.converge.node.store.StoreLimitException;
+import dev.converge.node.store.internal.CheckedUpdate;
 import dev.converge.node.store.internal.Takeover;
 import dev.converge.replica.threads.Failures;
 import java.util.Map;
@@ -179,12 +179,11 @@ final class StoreRequests {
                         + MAX_IN_FLIGHT
                         + " requests in flight, so it did not run this one; retry later"));
     return outcome
-        .handle(
-            (value, error) -> {
-              inFlight.decrementAndGet();
-              respond.accept(value, error == null ? null : Failures.cause(error));
-              return true;
-            })
+        .handle((value, error) -> {
+          inFlight.decrementAndGet();
+          respond.accept(value, error == null ? null : Failures.cause(error));
+          return true;
+        })
         .toCompletableFuture();
   }
 

@@ -1,9 +1,5 @@
 package dev.converge.node.store;
 
-import dev.converge.node.store.internal.Takeover;
-
-import dev.converge.crdt.internal.InternalApi;
-
 import dev.converge.crdt.Deltas;
 import dev.converge.crdt.causal.Causal;
 import dev.converge.crdt.causal.CausalCrdt;
@@ -11,6 +7,8 @@ import dev.converge.crdt.causal.CausalType;
 import dev.converge.crdt.causal.DotFun;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.internal.InternalApi;
+import dev.converge.node.store.internal.Takeover;
 import dev.converge.node.store.internal.type.RightsLedger;
 import dev.converge.node.store.internal.type.RightsRow;
 import java.math.BigInteger;
@@ -83,7 +81,7 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
   // Reading
 
   @InternalApi
-public RightsLedger ledger() {
+  public RightsLedger ledger() {
     return new RightsLedger(causal.store());
   }
 
@@ -116,7 +114,7 @@ public RightsLedger ledger() {
 
   /** Returns whether every update that {@code replica} can have made has been observed. */
   @InternalApi
-public boolean hasAllUpdatesOf(ReplicaId replica) {
+  public boolean hasAllUpdatesOf(ReplicaId replica) {
     long next = causal.next(replica).sequence();
     return causal.context().containsRange(replica, 1, next - 1);
   }
@@ -138,12 +136,12 @@ public boolean hasAllUpdatesOf(ReplicaId replica) {
   // Writing
 
   @InternalApi
-public interface Change {
+  public interface Change {
     RightsRow of(RightsRow row);
   }
 
   @InternalApi
-public BoundedCounterValue write(ReplicaId replica, Change change) {
+  public BoundedCounterValue write(ReplicaId replica, Change change) {
     Dot next = causal.next(replica);
     List<Dot> replaced = new ArrayList<>(1);
     RightsRow row = null;

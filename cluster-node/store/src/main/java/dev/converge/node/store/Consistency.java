@@ -1,7 +1,6 @@
 package dev.converge.node.store;
 
 import dev.converge.crdt.internal.InternalApi;
-
 import java.time.Duration;
 
 /**
@@ -58,7 +57,7 @@ public record Consistency(Level level, Duration timeout) {
 
   /** Returns how many of {@code nodes} nodes must take part. */
   @InternalApi
-public int required(int nodes) {
+  public int required(int nodes) {
     if (level == Level.LOCAL) {
       return 1;
     }

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.LWWMap;
 import dev.converge.crdt.causal.DotMap;
-import dev.converge.node.json.BadInputException;
 import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.entity.internal.json.Numbers;
+import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Schemas;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -110,11 +110,10 @@ final class JsonMapping {
    * since such a set counts all of them before yielding the first.
    */
   public static LazyJson sorted(DotMap<Element, ?> records, Predicate<Element> isPresent) {
-    return sorted(
-        () ->
-            StreamSupport.stream(records.spliterator(), false)
-                .map(Map.Entry::getKey)
-                .filter(isPresent)
-                .iterator());
+    return sorted(() ->
+        StreamSupport.stream(records.spliterator(), false)
+            .map(Map.Entry::getKey)
+            .filter(isPresent)
+            .iterator());
   }
 }

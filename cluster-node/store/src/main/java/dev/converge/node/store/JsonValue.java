@@ -1,9 +1,9 @@
 package dev.converge.node.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.entity.internal.json.Numbers;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
-import dev.converge.entity.internal.json.Numbers;
 import java.nio.charset.StandardCharsets;
 
 /**

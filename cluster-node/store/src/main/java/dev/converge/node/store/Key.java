@@ -1,8 +1,7 @@
 package dev.converge.node.store;
 
-import dev.converge.crdt.internal.InternalApi;
-
 import dev.converge.crdt.causal.CausalCrdt;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.node.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -82,7 +81,7 @@ public record Key<V extends CausalCrdt<V>>(String name, StoreType<V> type) {
   }
 
   @InternalApi
-public static boolean isForNew(String name) {
+  public static boolean isForNew(String name) {
     return !name.equals(".") && !name.equals("..") && name.indexOf('\ufffd') < 0;
   }
 }

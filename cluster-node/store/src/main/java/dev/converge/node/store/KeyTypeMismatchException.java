@@ -28,7 +28,7 @@ public final class KeyTypeMismatchException extends StoreException {
   }
 
   @InternalApi
-public String key() {
+  public String key() {
     return key;
   }
 

@@ -1,8 +1,7 @@
 package dev.converge.node.store;
 
-import dev.converge.crdt.internal.InternalApi;
-
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.internal.InternalApi;
 import java.math.BigInteger;
 
 /**
@@ -39,12 +38,12 @@ public final class NoRightsException extends StoreException {
 
   /** Creates the refusal of a takeover or a receiver, for which both amounts are 0. */
   @InternalApi
-public NoRightsException(String message) {
+  public NoRightsException(String message) {
     this(message, BigInteger.ZERO, BigInteger.ZERO);
   }
 
   @InternalApi
-public NoRightsException(String message, BigInteger wanted, BigInteger rights) {
+  public NoRightsException(String message, BigInteger wanted, BigInteger rights) {
     super(message);
     this.wanted = wanted;
     this.rights = rights;

@@ -1,7 +1,6 @@
 package dev.converge.node.store;
 
 import dev.converge.crdt.internal.InternalApi;
-
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -31,10 +30,10 @@ public final class QuorumNotReachedException extends StoreException {
    * @param again waits for the nodes that it needs
    */
   @InternalApi
-public record AppliedWrite(Object result, Function<Duration, CompletionStage<Void>> again) {}
+  public record AppliedWrite(Object result, Function<Duration, CompletionStage<Void>> again) {}
 
   @InternalApi
-public QuorumNotReachedException(
+  public QuorumNotReachedException(
       String message, int reached, int required, @Nullable AppliedWrite write) {
     super(message);
     this.reached = reached;
@@ -43,7 +42,7 @@ public QuorumNotReachedException(
   }
 
   @InternalApi
-public static QuorumNotReachedException ofWrite(
+  public static QuorumNotReachedException ofWrite(
       int reached, int required, Duration waited, AppliedWrite write) {
     return new QuorumNotReachedException(
         counted("acknowledged the write", reached, required, waited)
@@ -54,7 +53,7 @@ public static QuorumNotReachedException ofWrite(
   }
 
   @InternalApi
-public static QuorumNotReachedException ofUnsaved(int required, AppliedWrite write) {
+  public static QuorumNotReachedException ofUnsaved(int required, AppliedWrite write) {
     return new QuorumNotReachedException(
         "this node's database failed before the write was saved. The write takes effect if the"
             + " database recovers before the node stops, and is lost otherwise",
@@ -64,7 +63,7 @@ public static QuorumNotReachedException ofUnsaved(int required, AppliedWrite wri
   }
 
   @InternalApi
-public static QuorumNotReachedException ofUnknown(AppliedWrite write) {
+  public static QuorumNotReachedException ofUnknown(AppliedWrite write) {
     return new QuorumNotReachedException(
         "the key's host or its database failed before it confirmed the write, which may have taken"
             + " effect; read the key to find out",
@@ -74,7 +73,7 @@ public static QuorumNotReachedException ofUnknown(AppliedWrite write) {
   }
 
   @InternalApi
-public static QuorumNotReachedException ofRead(int reached, int required, Duration waited) {
+  public static QuorumNotReachedException ofRead(int reached, int required, Duration waited) {
     return new QuorumNotReachedException(
         counted("responded to the read", reached, required, waited)
             + "; retry, or read with consistency local",
@@ -84,7 +83,7 @@ public static QuorumNotReachedException ofRead(int reached, int required, Durati
   }
 
   @InternalApi
-public static QuorumNotReachedException ofTakeover(int reached, int required) {
+  public static QuorumNotReachedException ofTakeover(int reached, int required) {
     return new QuorumNotReachedException(
         "a takeover of rights requires all "
             + required

@@ -1,7 +1,5 @@
 package dev.converge.node.store;
 
-import dev.converge.crdt.internal.InternalApi;
-
 import dev.converge.crdt.Deltas;
 import dev.converge.crdt.algebra.Crdt;
 import dev.converge.crdt.binary.Codecs;
@@ -12,6 +10,7 @@ import dev.converge.crdt.causal.DotFun;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.crdt.sequence.RGA;
 import dev.converge.node.store.internal.type.SequenceKind;
 import dev.converge.node.store.internal.type.SequencePart;
@@ -57,7 +56,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   static final int PART = 8 << 10;
 
   @InternalApi
-public static final SequenceKind<RGA<JsonValue>, List<JsonValue>> LIST =
+  public static final SequenceKind<RGA<JsonValue>, List<JsonValue>> LIST =
       SequenceKind.listOf(Codecs.as("json", Codecs.string(), JsonValue::text, JsonValue::parse));
 
   private final SequenceKind<S, C> kind;
@@ -132,7 +131,7 @@ public static final SequenceKind<RGA<JsonValue>, List<JsonValue>> LIST =
   /** Restores {@link #isDeletion} of a delta that was decoded, since the encoding lacks it. */
   @SuppressWarnings("unchecked") // the result has the class and the kind of the argument
   @InternalApi
-public static <V> V markedIf(boolean isDeletion, V delta) {
+  public static <V> V markedIf(boolean isDeletion, V delta) {
     return isDeletion && delta instanceof SequenceValue<?, ?> edit ? (V) edit.asDeletion() : delta;
   }
 
@@ -160,14 +159,13 @@ public static <V> V markedIf(boolean isDeletion, V delta) {
     }
     List<Generation<S>> generations = new ArrayList<>(1);
     Map<Dot, SequencePart.Memory<S>> latest = new HashMap<>(2);
-    parts.forEach(
-        (root, own) -> {
-          if (!isRemoved(root)) {
-            SequencePart.Memory<S> join = joined(root, own);
-            latest.put(root, join);
-            generations.add(new Generation<>(root, join.value()));
-          }
-        });
+    parts.forEach((root, own) -> {
+      if (!isRemoved(root)) {
+        SequencePart.Memory<S> join = joined(root, own);
+        latest.put(root, join);
+        generations.add(new Generation<>(root, join.value()));
+      }
+    });
     joins = latest;
     return generations;
   }

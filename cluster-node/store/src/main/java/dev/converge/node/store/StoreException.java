@@ -7,12 +7,12 @@ public abstract class StoreException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   @InternalApi
-public StoreException(String message) {
+  public StoreException(String message) {
     super(message, null, false, false);
   }
 
   @InternalApi
-public StoreException(String message, Throwable cause) {
+  public StoreException(String message, Throwable cause) {
     super(message, cause);
   }
 }

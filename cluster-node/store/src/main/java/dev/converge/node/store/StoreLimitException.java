@@ -19,7 +19,7 @@ public final class StoreLimitException extends StoreException {
   private final Limit limit;
 
   @InternalApi
-public StoreLimitException(Limit limit, String message) {
+  public StoreLimitException(Limit limit, String message) {
     super(message);
     this.limit = limit;
   }
@@ -71,7 +71,7 @@ public StoreLimitException(Limit limit, String message) {
   }
 
   @InternalApi
-public static StoreLimitException diskFull(String reason) {
+  public static StoreLimitException diskFull(String reason) {
     return new StoreLimitException(Limit.STORE, reason + "; nothing was changed");
   }
 

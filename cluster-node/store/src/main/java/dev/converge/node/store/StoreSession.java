@@ -1,11 +1,10 @@
 package dev.converge.node.store;
 
-import dev.converge.crdt.internal.InternalApi;
-
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.binary.DecodingException;
 import dev.converge.crdt.binary.DecodingLimits;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.node.store.internal.bucket.Buckets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -50,7 +49,7 @@ public final class StoreSession {
 
   /** Returns the session of a client that has read or written a key at a node. */
   @InternalApi
-public static StoreSession of(String key, String node) {
+  public static StoreSession of(String key, String node) {
     TreeMap<Integer, NavigableSet<String>> one = new TreeMap<>();
     one.put(Buckets.of(key), new TreeSet<>(Set.of(node)));
     return new StoreSession(one, Collections.emptyNavigableSet());
@@ -63,7 +62,7 @@ public static StoreSession of(String key, String node) {
 
   /** Returns the nodes at which the client may have seen the key. */
   @InternalApi
-public Set<String> nodesOf(String key) {
+  public Set<String> nodesOf(String key) {
     return Collections.unmodifiableSet(of(Buckets.of(key)));
   }
 

@@ -1,7 +1,5 @@
 package dev.converge.node.store;
 
-import dev.converge.node.store.internal.NestedValues;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -30,12 +28,13 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.sequence.RGA;
 import dev.converge.crdt.sequence.Text;
+import dev.converge.entity.internal.json.Form;
+import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
-import dev.converge.entity.internal.json.Form;
 import dev.converge.node.json.Json;
-import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.json.Schemas;
+import dev.converge.node.store.internal.NestedValues;
 import dev.converge.node.store.internal.type.RightsRow;
 import dev.converge.node.store.internal.type.SequenceKind;
 import dev.converge.node.store.internal.type.SequencePart;
@@ -386,10 +385,9 @@ public final class StoreType<V extends CausalCrdt<V>> {
    */
   public static StoreType<?> named(String name) {
     return find(name)
-        .orElseThrow(
-            () ->
-                new BadInputException(
-                    "unknown type '" + name + "'; valid types are " + ALL.keySet(), "type"));
+        .orElseThrow(() ->
+            new BadInputException(
+                "unknown type '" + name + "'; valid types are " + ALL.keySet(), "type"));
   }
 
   /** Returns the name that the HTTP API and the wire format use. */

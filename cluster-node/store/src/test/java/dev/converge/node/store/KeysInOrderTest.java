@@ -1,13 +1,12 @@
 package dev.converge.node.store;
 
-import dev.converge.node.store.internal.LocalStore;
-import dev.converge.node.store.internal.StoreLimits;
-import dev.converge.node.store.internal.Subscriptions;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.CausalPNCounter;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.store.internal.LocalStore;
+import dev.converge.node.store.internal.StoreLimits;
+import dev.converge.node.store.internal.Subscriptions;
 import dev.converge.pekko.NodeClock;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,10 @@
 package dev.converge.node.store;
 
-import dev.converge.node.store.internal.StoreGossip;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.ORSet;
 import dev.converge.node.store.StoreSimulation.SimulatedNode;
+import dev.converge.node.store.internal.StoreGossip;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.node.store.internal.sync.Quorum;
 import java.util.Base64;
@@ -114,58 +113,54 @@ class NarrowLinkSimulationTest {
 
   @Test
   void theDistantNodeSendsItsWritesOnceToEachPeer() {
-    each(
-        it -> {
-          it.writeValues(it.distant, it.payload / 2);
-          it.expectToConverge(it.payload);
-        });
+    each(it -> {
+      it.writeValues(it.distant, it.payload / 2);
+      it.expectToConverge(it.payload);
+    });
   }
 
   @Test
   void missedWritesComeFromOnePeerEach() {
-    each(
-        it -> {
-          it.whileCut(() -> it.writeValues(it.near, it.payload));
-          it.expectToConverge(it.payload);
-        });
+    each(it -> {
+      it.whileCut(() -> it.writeValues(it.near, it.payload));
+      it.expectToConverge(it.payload);
+    });
   }
 
   @Test
   void aLargeValueResumesAfterEachInterruption() {
-    each(
-        it -> {
-          int bytes = 4_000_000;
-          it.whileCut(() -> it.write(it.near, bytes, 50_000, true));
-          long[] last = {it.link.bytes};
-          it.expectToConverge(
-              bytes,
-              () -> {
-                if (it.link.bytes - last[0] > bytes * 0.4) {
-                  last[0] = it.link.bytes;
-                  it.simulation.reconnect(it.distant);
-                }
-              });
-        });
+    each(it -> {
+      int bytes = 4_000_000;
+      it.whileCut(() -> it.write(it.near, bytes, 50_000, true));
+      long[] last = {it.link.bytes};
+      it.expectToConverge(
+          bytes,
+          () -> {
+            if (it.link.bytes - last[0] > bytes * 0.4) {
+              last[0] = it.link.bytes;
+              it.simulation.reconnect(it.distant);
+            }
+          });
+    });
   }
 
   @Test
   void readsThatTimeOutDoNotRepeatTheTransferOfTheirValue() {
-    each(
-        it -> {
-          it.whileCut(() -> it.write(it.near, it.payload, 40_000, true));
-          // Until the link is busy with the value, a read asks every peer for it.
-          while (it.link.bytes < it.payload / 3) {
-            it.simulation.pass(100);
-          }
-          Quorum[] read = {read(0)};
-          it.expectToConverge(
-              it.payload,
-              () -> {
-                read[0].done().cancel(false);
-                read[0] = read(read[0].number() + 1);
-                it.distant.step(new StoreGossip.Await(read[0]));
-              });
-        });
+    each(it -> {
+      it.whileCut(() -> it.write(it.near, it.payload, 40_000, true));
+      // Until the link is busy with the value, a read asks every peer for it.
+      while (it.link.bytes < it.payload / 3) {
+        it.simulation.pass(100);
+      }
+      Quorum[] read = {read(0)};
+      it.expectToConverge(
+          it.payload,
+          () -> {
+            read[0].done().cancel(false);
+            read[0] = read(read[0].number() + 1);
+            it.distant.step(new StoreGossip.Await(read[0]));
+          });
+    });
   }
 
   private static Quorum read(long number) {
@@ -174,29 +169,27 @@ class NarrowLinkSimulationTest {
 
   @Test
   void aNewConnectionDoesNotTransferAllDigestsAgain() {
-    each(
-        it -> {
-          for (int round = 0; round < 3; round++) {
-            it.link.bytes = 0;
-            it.whileCut(() -> it.write(it.near, 20, 20, true));
-            it.simulation.pass(15_000);
-            assertThat(it.simulation.isSettled()).isTrue();
-          }
-          assertThat(it.link.bytes).isLessThan(Buckets.COUNT * Long.BYTES);
-        });
+    each(it -> {
+      for (int round = 0; round < 3; round++) {
+        it.link.bytes = 0;
+        it.whileCut(() -> it.write(it.near, 20, 20, true));
+        it.simulation.pass(15_000);
+        assertThat(it.simulation.isSettled()).isTrue();
+      }
+      assertThat(it.link.bytes).isLessThan(Buckets.COUNT * Long.BYTES);
+    });
   }
 
   @Test
   void comparisonsDuringSteadyWritesCostLittle() {
-    each(
-        it -> {
-          int writes = 300;
-          for (int i = 0; i < 2 * writes; i++) {
-            it.link.bytes = i == writes ? 0 : it.link.bytes; // the first digests are complete
-            it.write(it.near, 20, 20, true);
-            it.simulation.pass(40);
-          }
-          assertThat(it.link.bytes / writes).as("bytes for each write").isLessThan(500);
-        });
+    each(it -> {
+      int writes = 300;
+      for (int i = 0; i < 2 * writes; i++) {
+        it.link.bytes = i == writes ? 0 : it.link.bytes; // the first digests are complete
+        it.write(it.near, 20, 20, true);
+        it.simulation.pass(40);
+      }
+      assertThat(it.link.bytes / writes).as("bytes for each write").isLessThan(500);
+    });
   }
 }

@@ -1,7 +1,5 @@
 package dev.converge.node.store;
 
-import dev.converge.node.store.internal.BucketCodec;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.ORMap;
@@ -11,6 +9,7 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.sequence.Text;
 import dev.converge.node.store.StoreSimulation.SimulatedNode;
+import dev.converge.node.store.internal.BucketCodec;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.node.store.internal.type.SequencePart;
 import java.math.BigInteger;
@@ -147,29 +146,27 @@ class SequenceSimulationTest {
         .nodes
         .get(0)
         .value(TEXT)
-        .ifPresent(
-            text -> {
-              DotFun<SequencePart<Text>> parts = text.causal().store();
-              for (Map.Entry<Dot, SequencePart<Text>> part : parts) {
-                Dot root = part.getValue().generation(part.getKey());
-                // Without durability a root can be lost, and its dot not be known to anybody.
-                assertThat(parts.contains(root) || !text.causal().context().contains(root))
-                    .as("the root of " + part + " was not removed")
-                    .isTrue();
-              }
-            });
+        .ifPresent(text -> {
+          DotFun<SequencePart<Text>> parts = text.causal().store();
+          for (Map.Entry<Dot, SequencePart<Text>> part : parts) {
+            Dot root = part.getValue().generation(part.getKey());
+            // Without durability a root can be lost, and its dot not be known to anybody.
+            assertThat(parts.contains(root) || !text.causal().context().contains(root))
+                .as("the root of " + part + " was not removed")
+                .isTrue();
+          }
+        });
     simulation
         .nodes
         .get(0)
         .value(STOCK)
-        .ifPresent(
-            stock -> {
-              BigInteger rights = BigInteger.ZERO;
-              for (SimulatedNode node : simulation.nodes) {
-                rights = rights.add(stock.rights(node.replica()));
-              }
-              assertThat(rights).as("all rights can be used: " + stock).isEqualTo(stock.value());
-            });
+        .ifPresent(stock -> {
+          BigInteger rights = BigInteger.ZERO;
+          for (SimulatedNode node : simulation.nodes) {
+            rights = rights.add(stock.rights(node.replica()));
+          }
+          assertThat(rights).as("all rights can be used: " + stock).isEqualTo(stock.value());
+        });
   }
 
   /** All that there is can be taken by those who have it, and no more; then a new text. */
@@ -216,14 +213,13 @@ class SequenceSimulationTest {
               .nodes
               .get(0)
               .value(STOCK)
-              .ifPresent(
-                  stock -> {
-                    assertThat(stock.value().longValueExact())
-                        .isBetween(
-                            ledger.addedForSure - ledger.taken, ledger.added - ledger.takenForSure);
-                    assertThat(new TreeMap<>(stock.balances()).values())
-                        .allMatch(balance -> balance.signum() >= 0);
-                  });
+              .ifPresent(stock -> {
+                assertThat(stock.value().longValueExact())
+                    .isBetween(
+                        ledger.addedForSure - ledger.taken, ledger.added - ledger.takenForSure);
+                assertThat(new TreeMap<>(stock.balances()).values())
+                    .allMatch(balance -> balance.signum() >= 0);
+              });
           assertThat(ledger.takenForSure).isLessThanOrEqualTo(ledger.added);
           useUp(simulation);
         });

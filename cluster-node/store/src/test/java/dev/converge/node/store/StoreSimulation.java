@@ -1,15 +1,14 @@
 package dev.converge.node.store;
 
+import dev.converge.crdt.CausalPNCounter;
+import dev.converge.crdt.causal.CausalCrdt;
+import dev.converge.crdt.clock.CausalContext;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.internal.BucketCodec;
 import dev.converge.node.store.internal.LocalStore;
 import dev.converge.node.store.internal.StoreGossip;
 import dev.converge.node.store.internal.StoreLimits;
 import dev.converge.node.store.internal.Subscriptions;
-
-import dev.converge.crdt.CausalPNCounter;
-import dev.converge.crdt.causal.CausalCrdt;
-import dev.converge.crdt.clock.CausalContext;
-import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.node.store.internal.sync.StoreMessage;
 import dev.converge.node.store.internal.sync.StoreMessage.Part;

@@ -12,9 +12,9 @@ import dev.converge.edge.client.crypto.Sealing;
 import dev.converge.edge.client.internal.shell.FileClient;
 import dev.converge.edge.client.internal.store.FileReference;
 import dev.converge.edge.client.internal.store.FileStore;
-import dev.converge.edge.client.store.StoreException;
 import dev.converge.edge.client.internal.threads.Callbacks;
 import dev.converge.edge.client.internal.threads.Threads;
+import dev.converge.edge.client.store.StoreException;
 import dev.converge.node.entity.PathEdit;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -173,11 +173,10 @@ final class Attachments {
       byte[] content =
           reference
               .content(stored == null ? download(name, reference.size()) : stored)
-              .orElseThrow(
-                  () ->
-                      new EdgeException(
-                          "unreadable",
-                          "file " + reference.hash() + " does not match the key in its reference"));
+              .orElseThrow(() ->
+                  new EdgeException(
+                      "unreadable",
+                      "file " + reference.hash() + " does not match the key in its reference"));
       callbacks.complete(() -> result.complete(content));
     } catch (RuntimeException | OutOfMemoryError e) {
       Throwable failure = loop.isClosed() ? EdgeException.closed() : e;
@@ -247,17 +246,16 @@ final class Attachments {
 
   private void sweepSoon(EntityName entity) {
     if (!workers.isShutdown() && toSweep.add(entity)) {
-      workers.execute(
-          () -> {
-            toSweep.remove(entity);
-            try {
-              uses.sweep(entity);
-            } catch (RuntimeException e) {
-              if (!loop.isClosed()) {
-                LOG.warn("cannot remove the unused files of {}; retrying later", entity, e);
-              }
-            }
-          });
+      workers.execute(() -> {
+        toSweep.remove(entity);
+        try {
+          uses.sweep(entity);
+        } catch (RuntimeException e) {
+          if (!loop.isClosed()) {
+            LOG.warn("cannot remove the unused files of {}; retrying later", entity, e);
+          }
+        }
+      });
     }
   }
 

@@ -10,9 +10,9 @@ public interface ConflictRule {
    *
    * @param write this device's conflicting write
    * @param now the current view of the entity, including concurrent writes
-   * @return {@link dev.converge.edge.protocol.internal.Decision#AS_IT_IS} to keep the current state, a
-   *     command that replaces all conflicting writes, or null to leave the conflict for manual
-   *     resolution
+   * @return {@link dev.converge.edge.protocol.internal.Decision#AS_IT_IS} to keep the current
+   *     state, a command that replaces all conflicting writes, or null to leave the conflict for
+   *     manual resolution
    */
   @Nullable JsonNode decide(QueuedWrite write, View now);
 }

@@ -4,10 +4,10 @@ import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.crypto.Sealing;
 import dev.converge.edge.client.internal.view.EngineView;
 import dev.converge.entity.internal.builtin.DocumentType;
-import dev.converge.node.entity.HostedType;
 import dev.converge.entity.internal.builtin.ListType;
 import dev.converge.entity.internal.builtin.TextType;
 import dev.converge.entity.internal.builtin.ValueType;
+import dev.converge.node.entity.HostedType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,11 +31,10 @@ final class DeviceTypes {
         .forEach(type -> all.put(type.type().name(), type));
     config
         .types()
-        .forEach(
-            type ->
-                all.put(
-                    type.type().name(),
-                    type)); // Configured types override built-in types of the same name.
+        .forEach(type ->
+            all.put(
+                type.type().name(),
+                type)); // Configured types override built-in types of the same name.
     all.forEach((name, type) -> types.put(name, new EngineView<>(type, device)));
     for (String name : sealed.keySet()) {
       if (!(all.get(name) instanceof DocumentType)) {

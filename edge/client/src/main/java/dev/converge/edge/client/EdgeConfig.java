@@ -6,13 +6,13 @@ import dev.converge.edge.client.crypto.Sealing;
 import dev.converge.edge.client.internal.mqtt.MqttTransport;
 import dev.converge.edge.client.internal.shell.BearerToken;
 import dev.converge.edge.client.internal.shell.HttpTransport;
-import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.client.internal.shell.WebSocketTransport;
+import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.internal.mqtt.Broker;
-import dev.converge.node.entity.CartType;
 import dev.converge.entity.internal.builtin.CounterType;
 import dev.converge.entity.internal.builtin.DocumentPolicy;
 import dev.converge.entity.internal.builtin.DocumentType;
+import dev.converge.node.entity.CartType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.SealedFields;
 import java.io.File;
@@ -197,11 +197,10 @@ public record EdgeConfig(
 
   /** Returns a copy with a fixed bearer token. */
   public EdgeConfig credential(String token) {
-    return with(
-        next -> {
-          next.credential = token;
-          next.platform = CredentialPlatform.of(platform, null, namedUser());
-        });
+    return with(next -> {
+      next.credential = token;
+      next.platform = CredentialPlatform.of(platform, null, namedUser());
+    });
   }
 
   /**
@@ -214,11 +213,10 @@ public record EdgeConfig(
    *     subscription is denied, and the client reconnects when the token changes
    */
   public EdgeConfig credential(Supplier<String> token) {
-    return with(
-        next -> {
-          next.credential = null;
-          next.platform = CredentialPlatform.of(platform, token, namedUser());
-        });
+    return with(next -> {
+      next.credential = null;
+      next.platform = CredentialPlatform.of(platform, token, namedUser());
+    });
   }
 
   /**

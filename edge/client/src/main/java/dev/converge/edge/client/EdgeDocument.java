@@ -8,8 +8,8 @@ import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.internal.crypto.SealedDocument;
-import dev.converge.node.entity.PathEdit;
 import dev.converge.entity.internal.builtin.PathEdits;
+import dev.converge.node.entity.PathEdit;
 import dev.converge.node.json.Json;
 import java.util.AbstractMap;
 import java.util.List;
@@ -95,27 +95,26 @@ public final class EdgeDocument extends EdgeEntity {
    *     while it lacks the fields of a pending {@link #restore}
    */
   public Optional<Written> update(Consumer<ObjectNode> change) {
-    return client.locked(
-        () -> {
-          View view = view();
-          JsonNode before = view.value().path("fields");
-          boolean isRestoring = client.writes.awaitsFields(name);
-          boolean isBlind =
-              isRestoring || (!view.isKnown() && !name.id().contains(client.author() + "."));
-          ObjectNode after = Json.object();
-          if (isRestoring || (isBlind && view.pending() == 0)) {
-            after.setAll(fields(before));
-            after.setAll(assignedBy(change));
-          } else {
-            change.accept(after.setAll(fields(before.deepCopy())));
-          }
-          Commands.checked(after);
-          List<PathEdit> edits = PathEdits.between(fields(before), fields(after));
-          if (isBlind && edits.stream().anyMatch(EdgeDocument::replacesContainer)) {
-            throw notLoaded();
-          }
-          return edits.isEmpty() ? Optional.empty() : Optional.of(edit(edits));
-        });
+    return client.locked(() -> {
+      View view = view();
+      JsonNode before = view.value().path("fields");
+      boolean isRestoring = client.writes.awaitsFields(name);
+      boolean isBlind =
+          isRestoring || (!view.isKnown() && !name.id().contains(client.author() + "."));
+      ObjectNode after = Json.object();
+      if (isRestoring || (isBlind && view.pending() == 0)) {
+        after.setAll(fields(before));
+        after.setAll(assignedBy(change));
+      } else {
+        change.accept(after.setAll(fields(before.deepCopy())));
+      }
+      Commands.checked(after);
+      List<PathEdit> edits = PathEdits.between(fields(before), fields(after));
+      if (isBlind && edits.stream().anyMatch(EdgeDocument::replacesContainer)) {
+        throw notLoaded();
+      }
+      return edits.isEmpty() ? Optional.empty() : Optional.of(edit(edits));
+    });
   }
 
   /** Returns the fields that a change sets. Its result must not depend on the unknown ones. */
@@ -165,12 +164,11 @@ public final class EdgeDocument extends EdgeEntity {
   }
 
   private Optional<Written> rewrite(Function<SealedDocument, Map<String, JsonNode>> which) {
-    return client.locked(
-        () ->
-            Optional.ofNullable(client.reads.sealed(name))
-                .map(which)
-                .filter(fields -> !fields.isEmpty())
-                .map(this::patch));
+    return client.locked(() ->
+        Optional.ofNullable(client.reads.sealed(name))
+            .map(which)
+            .filter(fields -> !fields.isEmpty())
+            .map(this::patch));
   }
 
   private Written editAt(PathEdit.Op op, String path, JsonNode value) {

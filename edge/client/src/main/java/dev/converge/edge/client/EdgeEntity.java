@@ -70,12 +70,11 @@ public class EdgeEntity {
         new EdgeRoom(
             client.loop,
             name,
-            client.listen(
-                news -> {
-                  if (news instanceof News.Peers peers && peers.room().equals(name)) {
-                    watcher.accept(peers.peers());
-                  }
-                }));
+            client.listen(news -> {
+              if (news instanceof News.Peers peers && peers.room().equals(name)) {
+                watcher.accept(peers.peers());
+              }
+            }));
     room.announce(first);
     return room;
   }
@@ -113,12 +112,11 @@ public class EdgeEntity {
    * succession may be combined. Run the returned {@code Runnable} to stop watching.
    */
   public Runnable watch(Consumer<View> watcher) {
-    return client.listen(
-        news -> {
-          if (news instanceof News.Changed changed && changed.entity().equals(name)) {
-            watcher.accept(view());
-          }
-        });
+    return client.listen(news -> {
+      if (news instanceof News.Changed changed && changed.entity().equals(name)) {
+        watcher.accept(view());
+      }
+    });
   }
 
   /**

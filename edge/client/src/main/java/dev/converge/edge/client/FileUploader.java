@@ -1,7 +1,7 @@
 package dev.converge.edge.client;
 
-import dev.converge.edge.client.internal.core.DeviceState;
 import dev.converge.edge.client.core.SyncError;
+import dev.converge.edge.client.internal.core.DeviceState;
 import dev.converge.edge.client.internal.shell.FileClient;
 import dev.converge.edge.client.internal.store.FileStore;
 import dev.converge.edge.client.internal.threads.Threads;

@@ -1,12 +1,12 @@
 package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.internal.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
-import dev.converge.edge.client.internal.core.EntityRange;
 import dev.converge.edge.client.core.News;
-import dev.converge.edge.client.store.StoreException;
+import dev.converge.edge.client.internal.core.DeviceState;
+import dev.converge.edge.client.internal.core.EntityRange;
 import dev.converge.edge.client.internal.threads.Listeners;
+import dev.converge.edge.client.store.StoreException;
 import dev.converge.edge.protocol.internal.CanonicalJson;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -169,11 +169,10 @@ final class Queries {
       Set<String> allowed = new HashSet<>();
       wanted.getValue().forEach(value -> allowed.add(CanonicalJson.text(value)));
       if (query.conditions().stream()
-          .noneMatch(
-              condition ->
-                  condition instanceof Condition.OneOf oneOf
-                      && oneOf.path().equals(wanted.getKey())
-                      && allowed.containsAll(oneOf.texts()))) {
+          .noneMatch(condition ->
+              condition instanceof Condition.OneOf oneOf
+                  && oneOf.path().equals(wanted.getKey())
+                  && allowed.containsAll(oneOf.texts()))) {
         return false;
       }
     }

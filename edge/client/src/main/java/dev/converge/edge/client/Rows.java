@@ -1,7 +1,7 @@
 package dev.converge.edge.client;
 
-import dev.converge.edge.client.internal.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.internal.core.DeviceState;
 import dev.converge.engine.fold.UserCodeException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,12 +26,11 @@ final class Rows {
     List<String> ids = new ArrayList<>();
     loop.state()
         .entities()
-        .forEach(
-            (name, known) -> {
-              if (name.type().equals(type) && name.id().startsWith(prefix)) {
-                ids.add(name.id());
-              }
-            });
+        .forEach((name, known) -> {
+          if (name.type().equals(type) && name.id().startsWith(prefix)) {
+            ids.add(name.id());
+          }
+        });
     return ids;
   }
 

@@ -1,11 +1,11 @@
 package dev.converge.edge.client;
 
-import dev.converge.edge.client.internal.core.EntityIds;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.crypto.Sealing;
+import dev.converge.edge.client.internal.core.EntityIds;
 import dev.converge.edge.client.internal.core.EntityRange;
 import dev.converge.edge.client.internal.core.Input;
 import dev.converge.edge.client.internal.value.TrackedEntity;
-import dev.converge.edge.client.crypto.Sealing;
 import dev.converge.edge.protocol.internal.CanonicalJson;
 import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.node.json.Json;
@@ -79,12 +79,11 @@ final class Subscriptions {
   void leaveAll(String type, String prefix) {
     loop.state()
         .ranges()
-        .forEach(
-            (range, isLacking) -> {
-              if (range.type().equals(type) && range.prefix().equals(prefix)) {
-                loop.subscribe(new Input.LeaveAll(range));
-              }
-            });
+        .forEach((range, isLacking) -> {
+          if (range.type().equals(type) && range.prefix().equals(prefix)) {
+            loop.subscribe(new Input.LeaveAll(range));
+          }
+        });
     loop.subscribe(
         new Input.LeaveAll(new EntityRange(type, prefix))); // also those opened one by one
   }

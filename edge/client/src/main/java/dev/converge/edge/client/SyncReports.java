@@ -1,13 +1,13 @@
 package dev.converge.edge.client;
 
-import dev.converge.edge.client.internal.core.DeviceState;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Phase;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.SyncError;
-import dev.converge.edge.client.internal.value.Moment;
+import dev.converge.edge.client.internal.core.DeviceState;
 import dev.converge.edge.client.internal.threads.Callbacks;
+import dev.converge.edge.client.internal.value.Moment;
 import dev.converge.edge.protocol.Frame;
 import java.time.Duration;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.converge.edge.client;
 
-import dev.converge.edge.client.internal.core.DeviceState;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.SyncError;
+import dev.converge.edge.client.internal.core.DeviceState;
 import dev.converge.edge.client.internal.threads.Callbacks;
 import java.util.ArrayList;
 import java.util.List;

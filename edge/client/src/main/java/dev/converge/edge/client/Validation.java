@@ -3,13 +3,13 @@ package dev.converge.edge.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.edge.client.core.EntityName;
-import dev.converge.edge.client.internal.crypto.SealedDocument;
 import dev.converge.edge.client.crypto.Sealing;
+import dev.converge.edge.client.internal.crypto.SealedDocument;
 import dev.converge.edge.client.internal.store.FileReference;
 import dev.converge.edge.client.internal.view.EngineView;
 import dev.converge.edge.protocol.internal.Decision;
-import dev.converge.node.entity.PathEdit;
 import dev.converge.entity.internal.builtin.PathEdits;
+import dev.converge.node.entity.PathEdit;
 import dev.converge.node.json.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,10 +66,9 @@ final class Validation {
       PathEdits.between(before, after).forEach(edit -> changed.add(pointer(edit)));
       errors
           .entrySet()
-          .removeIf(
-              error ->
-                  error.getValue().equals(earlier.get(error.getKey()))
-                      && changed.stream().noneMatch(path -> isWithin(error.getKey(), path)));
+          .removeIf(error ->
+              error.getValue().equals(earlier.get(error.getKey()))
+                  && changed.stream().noneMatch(path -> isWithin(error.getKey(), path)));
     }
     if (!errors.isEmpty()) {
       throw RefusedException.invalid(name, errors);

@@ -1,16 +1,16 @@
 package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.internal.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
-import dev.converge.edge.client.internal.core.Input;
 import dev.converge.edge.client.core.Queued;
+import dev.converge.edge.client.internal.core.DeviceState;
+import dev.converge.edge.client.internal.core.Input;
 import dev.converge.edge.client.internal.value.TrackedEntity;
 import dev.converge.edge.client.internal.view.EngineView;
 import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.SessionToken;
-import dev.converge.entity.internal.types.WireException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.internal.Backports;
-import dev.converge.edge.client.internal.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Handling;
-import dev.converge.edge.client.internal.core.Input;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.SyncError;
+import dev.converge.edge.client.internal.core.DeviceState;
+import dev.converge.edge.client.internal.core.Input;
 import dev.converge.edge.client.internal.crypto.SealedDocument;
 import dev.converge.edge.client.internal.threads.Callbacks;
 import dev.converge.edge.client.internal.view.EngineView;
@@ -198,17 +198,16 @@ final class Writes {
     long first = loop.state().nextSeq();
     List<Input.Command> parts = new ArrayList<>();
     ArrayNode wrappers = Json.array();
-    open.commands.forEach(
-        (name, command) -> {
-          JsonNode wrapper = new BatchPart(parts.size(), open.commands.size(), command).wrapper();
-          wrappers.add(wrapper);
-          parts.add(
-              new Input.Command(
-                  name,
-                  types.get(name.type()).schema(),
-                  wrapper.toString().length(),
-                  open.handlings.get(parts.size())));
-        });
+    open.commands.forEach((name, command) -> {
+      JsonNode wrapper = new BatchPart(parts.size(), open.commands.size(), command).wrapper();
+      wrappers.add(wrapper);
+      parts.add(
+          new Input.Command(
+              name,
+              types.get(name.type()).schema(),
+              wrapper.toString().length(),
+              open.handlings.get(parts.size())));
+    });
     views.addAll(open.commands, () -> loop.request(new Input.Batch(parts), wrappers));
     for (int i = 0; i < parts.size(); i++) {
       verdicts.put(first + i, open.verdicts.get(i));
@@ -217,10 +216,9 @@ final class Writes {
         first,
         reads.view(parts.get(0).entity()),
         CompletableFuture.allOf(open.verdicts.toArray(new CompletableFuture<?>[0]))
-            .thenApply(
-                all ->
-                    QueuedWrite.ofBatch(
-                        Backports.listOf(open.verdicts.stream().map(CompletableFuture::join)))));
+            .thenApply(all ->
+                QueuedWrite.ofBatch(
+                    Backports.listOf(open.verdicts.stream().map(CompletableFuture::join)))));
   }
 
   private long add(EntityName name, EngineView<?, ?, ?> type, Handling handling, JsonNode command) {

@@ -9,7 +9,12 @@ import org.junit.jupiter.api.Test;
 
 /** What decides on a device has no clock, thread, socket or file. */
 class DeviceModulesTest {
-  private static final String[] CORES = {"dev.converge.edge.protocol..", "dev.converge.edge.client.core", "dev.converge.edge.client.internal.core", "dev.converge.edge.client.internal.value"};
+  private static final String[] CORES = {
+    "dev.converge.edge.protocol..",
+    "dev.converge.edge.client.core",
+    "dev.converge.edge.client.internal.core",
+    "dev.converge.edge.client.internal.value"
+  };
 
   private static final JavaClasses ALL =
       new ClassFileImporter()
@@ -39,7 +44,10 @@ class DeviceModulesTest {
             "org.jspecify..",
             "dev.converge.crdt..",
             "dev.converge.pekko", // tokens
-            "dev.converge.edge.protocol..", "dev.converge.edge.client.core", "dev.converge.edge.client.internal.core", "dev.converge.edge.client.internal.value")
+            "dev.converge.edge.protocol..",
+            "dev.converge.edge.client.core",
+            "dev.converge.edge.client.internal.core",
+            "dev.converge.edge.client.internal.value")
         .check(ALL);
     noClasses()
         .that()

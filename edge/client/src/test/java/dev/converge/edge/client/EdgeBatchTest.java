@@ -9,9 +9,9 @@ import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.crypto.AesGcm;
 import dev.converge.edge.client.crypto.Keyring;
+import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.BatchPart;
 import dev.converge.edge.protocol.internal.Capabilities;
-import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.node.json.Json;
 import java.nio.file.Files;
@@ -56,11 +56,10 @@ class EdgeBatchTest {
   }
 
   private static Written transfer(EdgeClient phone) {
-    return phone.batch(
-        b -> {
-          b.document("note", "a").increment("count", 1);
-          b.document("note", "b").increment("count", -1);
-        });
+    return phone.batch(b -> {
+      b.document("note", "a").increment("count", 1);
+      b.document("note", "b").increment("count", -1);
+    });
   }
 
   private static int count(EdgeClient phone, String id) {
@@ -136,18 +135,15 @@ class EdgeBatchTest {
               "another batch", EdgeBatchTest::transfer,
               "attaching a file", b -> b.document("note", "b").attach("files", new byte[1], "a/b"),
               "changing the queue", b -> b.queue().drop(1));
-      rests.forEach(
-          (message, rest) -> {
-            List<Written> parts = new ArrayList<>();
-            Consumer<EdgeClient> first =
-                b -> parts.add(b.document("note", "a").increment("count", 1));
-            assertThatThrownBy(() -> phone.batch(first.andThen(rest)))
-                .hasMessageContaining(message);
-            assertThat(parts.get(0).verdict())
-                .failsWithin(Duration.ofSeconds(30))
-                .withThrowableThat()
-                .withMessageContaining(message);
-          });
+      rests.forEach((message, rest) -> {
+        List<Written> parts = new ArrayList<>();
+        Consumer<EdgeClient> first = b -> parts.add(b.document("note", "a").increment("count", 1));
+        assertThatThrownBy(() -> phone.batch(first.andThen(rest))).hasMessageContaining(message);
+        assertThat(parts.get(0).verdict())
+            .failsWithin(Duration.ofSeconds(30))
+            .withThrowableThat()
+            .withMessageContaining(message);
+      });
       assertThatThrownBy(() -> phone.batch(b -> {})).hasMessageContaining("at least one write");
       assertThat(phone.queue().all()).isEmpty();
       assertThat(count(phone, "a")).isZero();
@@ -193,12 +189,11 @@ class EdgeBatchTest {
       Written batch = transfer(phone);
       phone.document("note", "c").increment("count", 1);
       CompletableFuture<SyncStatus> stopped = new CompletableFuture<>();
-      phone.watchStatus(
-          status -> {
-            if (status.phase() == Phase.STOPPED) {
-              stopped.complete(status);
-            }
-          });
+      phone.watchStatus(status -> {
+        if (status.phase() == Phase.STOPPED) {
+          stopped.complete(status);
+        }
+      });
       phone.resume();
       assertThat(stopped.get(30, TimeUnit.SECONDS).toString())
           .contains("upgrade-required", "do not support batches. Your changes are kept");

@@ -10,8 +10,8 @@ import dev.converge.edge.client.internal.store.DeviceStore;
 import dev.converge.edge.client.internal.store.MemoryStore;
 import dev.converge.edge.client.store.StoreException;
 import dev.converge.edge.protocol.Verdict;
-import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import java.nio.file.Path;
@@ -73,11 +73,10 @@ class EdgeClientTest {
   @Test
   void a_refusal_is_shown_with_its_reason_until_somebody_decides() throws Exception {
     ScriptedGateway gateway =
-        new ScriptedGateway(
-            item ->
-                item.command().toString().contains("rude")
-                    ? Verdict.refused(item.name(), "command", "be polite")
-                    : applied(item));
+        new ScriptedGateway(item ->
+            item.command().toString().contains("rude")
+                ? Verdict.refused(item.name(), "command", "be polite")
+                : applied(item));
     try (EdgeClient phone = open(gateway)) {
       EdgeDocument note = phone.document("note", "n1");
       note.replace(Map.of());

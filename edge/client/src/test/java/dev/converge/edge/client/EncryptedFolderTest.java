@@ -6,16 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.internal.core.EntityRange;
 import dev.converge.edge.client.crypto.AesGcm;
+import dev.converge.edge.client.internal.core.EntityRange;
 import dev.converge.edge.client.internal.store.JdbcDatabase;
 import dev.converge.edge.client.internal.store.SqlDatabase;
 import dev.converge.edge.client.store.StorageFullException;
 import dev.converge.edge.client.store.StorageKeyException;
 import dev.converge.edge.client.telemetry.EdgeTelemetry;
 import dev.converge.edge.client.telemetry.TelemetryOptions;
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.node.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;

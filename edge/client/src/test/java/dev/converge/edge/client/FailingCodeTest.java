@@ -91,10 +91,9 @@ class FailingCodeTest {
   void a_listener_that_throws_does_not_keep_news_from_the_others() throws Exception {
     try (EdgeClient phone = open(1)) {
       CompletableFuture<News> heard = new CompletableFuture<>();
-      phone.listen(
-          news -> {
-            throw new AssertionError("not expected");
-          });
+      phone.listen(news -> {
+        throw new AssertionError("not expected");
+      });
       phone.listen(heard::complete);
       phone.entity("bill", "b").write(share(2));
       assertThat(heard.get(10, TimeUnit.SECONDS)).isNotNull();

@@ -2,9 +2,9 @@ package dev.converge.edge.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.EntityState;
-import dev.converge.edge.protocol.Verdict;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -25,11 +25,10 @@ class FragmentsTest {
   @TempDir Path folder;
   private volatile boolean applies;
   private final ScriptedGateway gateway =
-      new ScriptedGateway(
-          item ->
-              applies
-                  ? Verdict.applied(item.name(), NodeStates.token(9))
-                  : Verdict.waits(item.name(), "not yet", 60_000));
+      new ScriptedGateway(item ->
+          applies
+              ? Verdict.applied(item.name(), NodeStates.token(9))
+              : Verdict.waits(item.name(), "not yet", 60_000));
 
   private EdgeClient open(EntityState... states) {
     gateway.can =

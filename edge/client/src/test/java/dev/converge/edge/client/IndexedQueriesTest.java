@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.crypto.AesGcm;
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.internal.EntityState;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.edge.client.internal.core.Effect;
-import dev.converge.edge.client.internal.core.EntityRange;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.SetAside;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.SyncError;
+import dev.converge.edge.client.internal.core.Effect;
+import dev.converge.edge.client.internal.core.EntityRange;
 import dev.converge.edge.client.internal.store.DeviceStore;
 import dev.converge.edge.client.internal.store.JdbcDatabase;
 import dev.converge.edge.client.internal.store.MemoryStore;
@@ -20,11 +20,11 @@ import dev.converge.edge.client.store.StorageFullException;
 import dev.converge.edge.client.store.StoreException;
 import dev.converge.edge.client.telemetry.EdgeTelemetry;
 import dev.converge.edge.client.telemetry.TelemetryOptions;
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.Limits;
-import dev.converge.edge.protocol.Verdict;
 import dev.converge.node.json.Json;
 import java.lang.management.ManagementFactory;
 import java.math.BigDecimal;
@@ -105,11 +105,10 @@ class SafeApiTest {
       CompletableFuture<?> observed = note.increment("count", 1).verdict().exceptionally(e -> null);
       CompletableFuture<?> unobserved = note.increment("count", 1).verdict();
       stage =
-          first.handle(
-              (write, failure) -> {
-                observed.join();
-                return unobserved.handle((other, closed) -> closed).join();
-              });
+          first.handle((write, failure) -> {
+            observed.join();
+            return unobserved.handle((other, closed) -> closed).join();
+          });
     }
     assertThat(stage).succeedsWithin(Duration.ofSeconds(5)).isInstanceOf(EdgeException.class);
   }
@@ -119,13 +118,12 @@ class SafeApiTest {
     try (EdgeClient phone = open()) {
       EdgeDocument note = phone.document("note", "n");
       CompletableFuture<Status> done = new CompletableFuture<>();
-      note.watch(
-          view -> {
-            Written other = phone.document("note", "other").patch(TEA);
-            phone.sync().thenRun(() -> phone.sync().join()).join();
-            note.read(ReadLevel.eventual(Duration.ZERO)).join();
-            done.complete(other.verdict().join().status());
-          });
+      note.watch(view -> {
+        Written other = phone.document("note", "other").patch(TEA);
+        phone.sync().thenRun(() -> phone.sync().join()).join();
+        note.read(ReadLevel.eventual(Duration.ZERO)).join();
+        done.complete(other.verdict().join().status());
+      });
       note.patch(TEA);
       assertThat(done.get(20, TimeUnit.SECONDS)).isEqualTo(Status.APPLIED);
     }
@@ -141,19 +139,17 @@ class SafeApiTest {
           (write, now) -> {
             throw new IllegalStateException("a mistake in the rule");
           });
-      phone.listen(
-          news -> {
-            if (news instanceof News.Conflict) {
-              heard.complete(news);
-            }
-          });
+      phone.listen(news -> {
+        if (news instanceof News.Conflict) {
+          heard.complete(news);
+        }
+      });
       // Under the lock, or the sync that the client began by itself could count the conflict.
       CompletableFuture<News.Synced> synced =
-          phone.locked(
-              () -> {
-                phone.document("note", "n").patch(TEA);
-                return phone.sync();
-              });
+          phone.locked(() -> {
+            phone.document("note", "n").patch(TEA);
+            return phone.sync();
+          });
       assertThat(synced.get().conflicts()).isOne();
       assertThat(heard).isDone();
     }

@@ -1,14 +1,14 @@
 package dev.converge.edge.client;
 
 import dev.converge.edge.client.shell.Transport;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteName;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.Limits;
-import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.WriteItem;
-import dev.converge.edge.protocol.WriteName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,29 +57,27 @@ final class ScriptedGateway implements Transport {
   public void open(long link, long gateway, Listener whom) {
     listener = whom;
     connections.incrementAndGet();
-    thread.execute(
-        () -> {
-          String code = refusal;
-          if (code != null) {
-            whom.refused(link, code, "the token has expired", 0);
-          } else if (isThere) {
-            whom.opened(link);
-          } else {
-            whom.lost(link, "no route", 0);
-          }
-        });
+    thread.execute(() -> {
+      String code = refusal;
+      if (code != null) {
+        whom.refused(link, code, "the token has expired", 0);
+      } else if (isThere) {
+        whom.opened(link);
+      } else {
+        whom.lost(link, "no route", 0);
+      }
+    });
   }
 
   @Override
   public void send(long link, List<Frame> message) {
-    thread.execute(
-        () -> {
-          List<Frame> answers = new ArrayList<>();
-          message.forEach(frame -> answer(frame, answers));
-          if (listener != null && !isSilent && !answers.isEmpty()) {
-            listener.received(link, answers);
-          }
-        });
+    thread.execute(() -> {
+      List<Frame> answers = new ArrayList<>();
+      message.forEach(frame -> answer(frame, answers));
+      if (listener != null && !isSilent && !answers.isEmpty()) {
+        listener.received(link, answers);
+      }
+    });
   }
 
   private void answer(Frame frame, List<Frame> answers) {

@@ -3,12 +3,12 @@ package dev.converge.edge.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.client.internal.store.MemoryStore;
 import dev.converge.edge.client.internal.view.EngineView;
-import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.entity.internal.builtin.TextType;
 import dev.converge.node.json.Json;
 import java.io.File;

@@ -1,5 +1,6 @@
 package dev.converge.edge.protocol;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.Digest;
 import dev.converge.edge.protocol.internal.EntityState;
@@ -8,8 +9,6 @@ import dev.converge.edge.protocol.internal.GroupSums;
 import dev.converge.edge.protocol.internal.Limits;
 import dev.converge.edge.protocol.internal.Parts;
 import dev.converge.edge.protocol.internal.WriteItem;
-
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;

@@ -1,7 +1,5 @@
 package dev.converge.edge.protocol;
 
-
-
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +35,7 @@ public record WriteName(String run, long number) implements Comparable<WriteName
    *
    * @throws IllegalArgumentException if the id is invalid
    */
-public static String checkRun(String run) {
+  public static String checkRun(String run) {
     if (!RUN.matcher(run).matches()) {
       throw new IllegalArgumentException(
           "a run id must be 1 to 16 characters of [0-9a-z], but was '" + run + "'");

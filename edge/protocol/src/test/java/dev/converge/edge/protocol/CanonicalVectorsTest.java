@@ -1,12 +1,11 @@
 package dev.converge.edge.protocol;
 
-import dev.converge.edge.protocol.internal.CanonicalJson;
-import dev.converge.edge.protocol.internal.Checksum;
-import dev.converge.edge.protocol.internal.FrameCodec;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.converge.edge.protocol.internal.CanonicalJson;
+import dev.converge.edge.protocol.internal.Checksum;
+import dev.converge.edge.protocol.internal.FrameCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.DynamicTest;

@@ -1,14 +1,13 @@
 package dev.converge.edge.protocol;
 
-import dev.converge.edge.protocol.internal.Deltas;
-import dev.converge.edge.protocol.internal.Digest;
-import dev.converge.edge.protocol.internal.FrameProblem;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.protocol.internal.Deltas;
+import dev.converge.edge.protocol.internal.Digest;
+import dev.converge.edge.protocol.internal.FrameProblem;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;

@@ -1,15 +1,14 @@
 package dev.converge.edge.protocol;
 
-import dev.converge.edge.protocol.internal.FrameCodec;
-import dev.converge.edge.protocol.internal.FrameProblem;
-import dev.converge.edge.protocol.internal.Limits;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.edge.protocol.internal.FrameCodec;
+import dev.converge.edge.protocol.internal.FrameProblem;
+import dev.converge.edge.protocol.internal.Limits;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.DynamicTest;

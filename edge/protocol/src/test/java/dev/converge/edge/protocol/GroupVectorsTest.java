@@ -1,12 +1,11 @@
 package dev.converge.edge.protocol;
 
-import dev.converge.edge.protocol.internal.EntityState;
-import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.edge.protocol.internal.GroupSums;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.edge.protocol.internal.Filter;
+import dev.converge.edge.protocol.internal.GroupSums;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

@@ -1,8 +1,7 @@
 package dev.converge.edge.protocol;
 
-import dev.converge.edge.protocol.internal.FrameCodec;
-
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.protocol.internal.FrameCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -31,12 +31,11 @@ public final class ChildMain {
   private final PrintStream toParent;
   private final CompletableFuture<ChildNode> node = new CompletableFuture<>();
   private final ExecutorService tasks =
-      Executors.newCachedThreadPool(
-          task -> {
-            Thread thread = new Thread(task, "multinode task");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "multinode task");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   private ChildMain(PrintStream toParent) {
     this.toParent = toParent;

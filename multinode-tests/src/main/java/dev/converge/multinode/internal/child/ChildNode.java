@@ -87,9 +87,8 @@ final class ChildNode {
     NodeCall<?> task = (NodeCall<?>) Lines.object(call.task());
     Object result =
         task.call(
-            context.during(
-                (ordinal, name) ->
-                    toParent.accept(new FromChild.AtBarrier(call.id(), ordinal, name))));
+            context.during((ordinal, name) ->
+                toParent.accept(new FromChild.AtBarrier(call.id(), ordinal, name))));
     if (result == null) {
       throw new NullPointerException(
           "A call on a node returned null; it must return a non-null value to the test");

@@ -1,7 +1,5 @@
 package dev.converge.pekko.javadsl;
 
-import dev.converge.pekko.javadsl.internal.EntitiesExtension;
-
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.entity.internal.ActorClasses;
 import dev.converge.pekko.CommandRefusedException;
@@ -9,6 +7,7 @@ import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.javadsl.internal.EntitiesExtension;
 import dev.converge.replica.entity.ActorLink;
 import dev.converge.replica.entity.ActorLink.Request;
 import dev.converge.replica.threads.Scheduler;
@@ -120,18 +119,17 @@ final class ActorSession implements ActorLink.Actor {
     inbox.restarting();
     if (KEPT.put(actor, this) == null) {
       system.systemActorOf(
-          Behaviors.setup(
-              watcher -> {
-                watcher.watch(actor);
-                return Behaviors.receive(Object.class)
-                    .onSignal(
-                        Terminated.class,
-                        _ -> {
-                          Objects.requireNonNull(KEPT.remove(actor)).close();
-                          return Behaviors.stopped();
-                        })
-                    .build();
-              }),
+          Behaviors.setup(watcher -> {
+            watcher.watch(actor);
+            return Behaviors.receive(Object.class)
+                .onSignal(
+                    Terminated.class,
+                    _ -> {
+                      Objects.requireNonNull(KEPT.remove(actor)).close();
+                      return Behaviors.stopped();
+                    })
+                .build();
+          }),
           ActorType.actorName("restart"),
           Props.empty());
     }
@@ -229,12 +227,11 @@ final class ActorSession implements ActorLink.Actor {
 
   static Request requestFor(ActorSystem<?> system, PersistenceId id, Object message) {
     Request request = new Request(message, true);
-    request.response.whenComplete(
-        (_, error) -> {
-          if (error != null) {
-            FailureReports.report(system, new CommandFailed(id, message, request.failure(error)));
-          }
-        });
+    request.response.whenComplete((_, error) -> {
+      if (error != null) {
+        FailureReports.report(system, new CommandFailed(id, message, request.failure(error)));
+      }
+    });
     return request;
   }
 
@@ -317,11 +314,8 @@ final class ActorSession implements ActorLink.Actor {
   }
 
   void clearStash() {
-    stash.forEach(
-        it ->
-            fail(
-                it,
-                unavailable("stopped or restarted while the command was stashed; send it again")));
+    stash.forEach(it ->
+        fail(it, unavailable("stopped or restarted while the command was stashed; send it again")));
     stash.clear();
     unstashing = 0;
   }

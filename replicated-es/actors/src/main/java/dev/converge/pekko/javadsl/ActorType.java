@@ -1,17 +1,16 @@
 package dev.converge.pekko.javadsl;
 
-import dev.converge.pekko.javadsl.internal.EntitiesExtension;
-
 import com.fasterxml.jackson.databind.type.ReferenceType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import dev.converge.entity.internal.ActorClasses;
-import dev.converge.pekko.EntityType;
 import dev.converge.entity.internal.ExampleEntity;
-import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.entity.internal.SingleWriter;
 import dev.converge.entity.internal.TypeCodecs.EntityClasses;
-import dev.converge.replica.entity.ActorLink;
 import dev.converge.entity.internal.types.ActorSerializers;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.javadsl.internal.EntitiesExtension;
+import dev.converge.replica.entity.ActorLink;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;

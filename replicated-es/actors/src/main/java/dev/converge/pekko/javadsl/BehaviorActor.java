@@ -1,20 +1,19 @@
 package dev.converge.pekko.javadsl;
 
-import dev.converge.pekko.javadsl.internal.EntitiesExtension;
-
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.Folded;
-import dev.converge.engine.internal.fold.UserCode;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.engine.internal.fold.UserCode;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.javadsl.EffectBuilder.Action;
+import dev.converge.pekko.javadsl.internal.EntitiesExtension;
 import dev.converge.replica.entity.ActorLink;
 import dev.converge.replica.entity.ActorLink.Request;
 import dev.converge.replica.entity.command.WaitingLimit;
-import dev.converge.pekko.javadsl.EffectBuilder.Action;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.threads.Failures;
 import java.time.Duration;
@@ -262,21 +261,20 @@ final class BehaviorActor extends ExtensibleBehavior<Object> {
   private <T> void await(
       CompletionStage<T> stage, Procedure<T> onSuccess, Procedure<Throwable> onFailure) {
     isBusy = true;
-    stage.whenComplete(
-        (value, error) ->
-            session.inbox.add(
-                new Task(
-                    this,
-                    () -> {
-                      isBusy = false;
-                      command = null;
-                      loan = null;
-                      if (error == null) {
-                        onSuccess.apply(value);
-                      } else {
-                        onFailure.apply(Failures.cause(error));
-                      }
-                    })));
+    stage.whenComplete((value, error) ->
+        session.inbox.add(
+            new Task(
+                this,
+                () -> {
+                  isBusy = false;
+                  command = null;
+                  loan = null;
+                  if (error == null) {
+                    onSuccess.apply(value);
+                  } else {
+                    onFailure.apply(Failures.cause(error));
+                  }
+                })));
   }
 
   /** Waits before the next attempt if the entity is only unavailable; returns whether it is. */

@@ -59,8 +59,7 @@ public final class CommandHandlerBuilder<C, E, S> {
 
   /** Returns the handler of all groups. It rejects a command that matches no case. */
   public CommandHandler<C, E, S> build() {
-    CommandHandlerBuilderByState<C, E, S, S> all =
-        new CommandHandlerBuilderByState<>(_ -> true);
+    CommandHandlerBuilderByState<C, E, S, S> all = new CommandHandlerBuilderByState<>(_ -> true);
     groups.forEach(all::orElse);
     return all.build();
   }

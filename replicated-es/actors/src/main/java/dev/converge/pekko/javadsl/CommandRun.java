@@ -4,10 +4,10 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.RefusalCodes;
+import dev.converge.pekko.javadsl.EffectBuilder.Action;
 import dev.converge.replica.entity.ActorLink;
 import dev.converge.replica.entity.ActorLink.Request;
 import dev.converge.replica.entity.command.WaitingLimit;
-import dev.converge.pekko.javadsl.EffectBuilder.Action;
 import java.util.concurrent.Executor;
 import org.apache.pekko.japi.function.Procedure;
 import org.jspecify.annotations.Nullable;
@@ -42,13 +42,12 @@ final class CommandRun implements ActorLink.Borrower {
 
   @Override
   public void execute(Runnable task) {
-    actor.execute(
-        () -> {
-          hasBegun = true;
-          isDecisionUsed = false;
-          thrown = null;
-          task.run();
-        });
+    actor.execute(() -> {
+      hasBegun = true;
+      isDecisionUsed = false;
+      thrown = null;
+      task.run();
+    });
   }
 
   @Override

@@ -1,7 +1,6 @@
 package dev.converge.pekko.javadsl;
 
 import dev.converge.pekko.javadsl.internal.EntitiesExtension;
-
 import dev.converge.replica.entity.ActorLink;
 import java.time.Duration;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package dev.converge.pekko.javadsl;
 
 import dev.converge.engine.internal.fold.UserCode;
+import dev.converge.entity.internal.types.ReplyRefs;
 import dev.converge.pekko.RefusalCodes;
 import dev.converge.replica.logging.Loggers;
-import dev.converge.entity.internal.types.ReplyRefs;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

@@ -67,8 +67,7 @@ public final class EventHandlerBuilderByState<T extends S, S, E> {
   public EventHandler<S, E> onAnyEvent(BiFunction<S, E, S> handler) {
     cases.add(
         new Case<>(
-            (state, _) -> inGroup.test(state),
-            (state, event, _) -> handler.apply(state, event)));
+            (state, _) -> inGroup.test(state), (state, event, _) -> handler.apply(state, event)));
     return build();
   }
 

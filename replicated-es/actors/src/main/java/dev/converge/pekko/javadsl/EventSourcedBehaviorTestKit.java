@@ -67,11 +67,10 @@ public final class EventSourcedBehaviorTestKit<C, E, S> {
   private Run start(List<Folded<Object>> events) {
     var starter = new TestJournal.Starter(events, new CompletableFuture<>());
     Behavior<C> prepared =
-        Behaviors.setup(
-            context -> {
-              TestJournal.STARTING.put(context.getSelf(), starter);
-              return behavior;
-            });
+        Behaviors.setup(context -> {
+          TestJournal.STARTING.put(context.getSelf(), starter);
+          return behavior;
+        });
     ActorRef<C> actor = system.systemActorOf(prepared, ActorType.actorName("test"), Props.empty());
     try {
       return new Run(

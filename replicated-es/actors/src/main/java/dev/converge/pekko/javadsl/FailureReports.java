@@ -1,7 +1,7 @@
 package dev.converge.pekko.javadsl;
 
-import dev.converge.replica.logging.Loggers;
 import dev.converge.entity.internal.types.ReplyRefs;
+import dev.converge.replica.logging.Loggers;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;

@@ -69,12 +69,9 @@ public final class ReplicatedEntityRef<C> implements RecipientRef<C>, InternalRe
       reported =
           failure
               .thenCombine(reported, (cause, _) -> cause)
-              .thenAccept(
-                  cause ->
-                      cause.ifPresent(
-                          it ->
-                              FailureReports.report(
-                                  system, new CommandFailed(persistenceId, command, it))))
+              .thenAccept(cause ->
+                  cause.ifPresent(it ->
+                      FailureReports.report(system, new CommandFailed(persistenceId, command, it))))
               .handle((_, _) -> true);
     }
   }
@@ -108,26 +105,24 @@ public final class ReplicatedEntityRef<C> implements RecipientRef<C>, InternalRe
                 system.ignoreRef(),
                 replyTo -> {
                   send(command.apply(replyTo))
-                      .whenComplete(
-                          (_, error) -> {
-                            if (error != null) {
-                              result.completeExceptionally(Failures.cause(error));
-                            }
-                          });
+                      .whenComplete((_, error) -> {
+                        if (error != null) {
+                          result.completeExceptionally(Failures.cause(error));
+                        }
+                      });
                   return Done.getInstance();
                 },
                 timeout,
                 system.scheduler()))
-        .whenComplete(
-            (reply, error) -> {
-              if (error == null) {
-                result.complete(reply);
-              } else if (!(Failures.cause(error) instanceof TimeoutException)) {
-                result.completeExceptionally(error);
-              } else if (!result.isDone()) {
-                result.completeExceptionally(timedOut(timeout));
-              }
-            });
+        .whenComplete((reply, error) -> {
+          if (error == null) {
+            result.complete(reply);
+          } else if (!(Failures.cause(error) instanceof TimeoutException)) {
+            result.completeExceptionally(error);
+          } else if (!result.isDone()) {
+            result.completeExceptionally(timedOut(timeout));
+          }
+        });
     return result;
   }
 
@@ -145,11 +140,10 @@ public final class ReplicatedEntityRef<C> implements RecipientRef<C>, InternalRe
   public <R> CompletionStage<R> askWithStatus(
       Function<ActorRef<StatusReply<R>>, C> command, Duration timeout) {
     return ask(command, timeout)
-        .thenCompose(
-            reply ->
-                reply.isSuccess()
-                    ? CompletableFuture.completedFuture(reply.getValue())
-                    : CompletableFuture.failedFuture(reply.getError()));
+        .thenCompose(reply ->
+            reply.isSuccess()
+                ? CompletableFuture.completedFuture(reply.getValue())
+                : CompletableFuture.failedFuture(reply.getError()));
   }
 
   /** Returns the provider of temporary references. Only for Pekko's {@code ask}. */

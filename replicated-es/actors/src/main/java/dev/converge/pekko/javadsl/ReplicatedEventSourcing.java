@@ -2,13 +2,13 @@ package dev.converge.pekko.javadsl;
 
 import dev.converge.crdt.internal.InternalApi;
 import dev.converge.engine.fold.Folded;
+import dev.converge.entity.internal.ExampleEntity;
+import dev.converge.entity.internal.SingleWriter;
+import dev.converge.entity.internal.types.ReplyRefs;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
-import dev.converge.entity.internal.ExampleEntity;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.entity.internal.SingleWriter;
-import dev.converge.entity.internal.types.ReplyRefs;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -128,15 +128,13 @@ public final class ReplicatedEventSourcing {
    */
   public static <C> Behavior<C> behavior(Entities entities, EntityType<C, ?, ?> type, String id) {
     EntityRef<C, ?, ?> entity = entities.get(type, id);
-    return Behaviors.setup(
-        context -> {
-          var ref = new ReplicatedEntityRef<C>(context.getSystem(), type, entity);
-          return Behaviors.receiveMessage(
-              command -> {
-                ref.tell(command);
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.setup(context -> {
+      var ref = new ReplicatedEntityRef<C>(context.getSystem(), type, entity);
+      return Behaviors.receiveMessage(command -> {
+        ref.tell(command);
+        return Behaviors.same();
+      });
+    });
   }
 
   /**

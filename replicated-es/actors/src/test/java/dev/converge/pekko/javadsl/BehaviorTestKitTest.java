@@ -11,13 +11,13 @@ import com.typesafe.config.ConfigFactory;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Resolvers;
+import dev.converge.entity.internal.StoredStates;
+import dev.converge.entity.internal.codec.StateTrees;
 import dev.converge.node.entity.HostedType;
 import dev.converge.pekko.EntityTestKit;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EventCodec;
 import dev.converge.pekko.JacksonMigration;
-import dev.converge.entity.internal.StoredStates;
-import dev.converge.entity.internal.codec.StateTrees;
 import dev.converge.pekko.javadsl.crdt.Counter;
 import dev.converge.pekko.javadsl.crdt.LwwTime;
 import dev.converge.pekko.javadsl.crdt.ORSet;
@@ -298,10 +298,9 @@ class BehaviorTestKitTest {
     EntityType<Built, Built, Log> type =
         ReplicatedEventSourcing.actorType(
             "log", (context, timers, replication) -> new Logging(replication));
-    assertThatThrownBy(
-            () ->
-                EventSourcedBehaviorTestKit.create(
-                    ACTORS.system(), ReplicatedEventSourcing.behavior(type, "a")))
+    assertThatThrownBy(() ->
+            EventSourcedBehaviorTestKit.create(
+                ACTORS.system(), ReplicatedEventSourcing.behavior(type, "a")))
         .hasMessageContainingAll("Log.text", "cannot be copied");
   }
 

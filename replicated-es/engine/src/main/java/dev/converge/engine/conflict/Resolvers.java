@@ -126,16 +126,15 @@ public final class Resolvers {
             conflict
                 .among(Set.of(field))
                 .latest()
-                .ifPresent(
-                    rival ->
-                        reason
-                            .append(reason.length() == 0 ? "field " : "; field ")
-                            .append(field)
-                            .append(": ")
-                            .append(
-                                sets(rival, field, mine.get(field), fields)
-                                    ? "same value as " + rival.dot()
-                                    : standsOver(conflict, rival)));
+                .ifPresent(rival ->
+                    reason
+                        .append(reason.length() == 0 ? "field " : "; field ")
+                        .append(field)
+                        .append(": ")
+                        .append(
+                            sets(rival, field, mine.get(field), fields)
+                                ? "same value as " + rival.dot()
+                                : standsOver(conflict, rival)));
           }
           return Decision.apply(reason.toString());
         });

@@ -25,10 +25,9 @@ final class SetPolicies {
                 .among()
                 .ofKind(REMOVE)
                 .latest()
-                .map(
-                    r ->
-                        Decision.<E>apply(
-                            what + "stays, as the removal " + r.dot() + " had not seen this"))
+                .map(r ->
+                    Decision.<E>apply(
+                        what + "stays, as the removal " + r.dot() + " had not seen this"))
                 .orElseGet(Decision::apply);
           }
           return conflict

@@ -1,9 +1,9 @@
 package dev.converge.engine.event;
 
-import dev.converge.crdt.internal.InternalApi;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.crdt.internal.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -92,7 +92,7 @@ public final class EventFields {
    * @param applies false if the event is dismissed
    */
   @InternalApi
-public record Ruling(Dot event, boolean applies) {}
+  public record Ruling(Dot event, boolean applies) {}
 
   private EventFields(SortedMap<Integer, byte[]> values) {
     this.values = values;
@@ -226,11 +226,9 @@ public record Ruling(Dot event, boolean applies) {}
     return with(ORIGINAL_TIME, ByteBuffer.allocate(Long.BYTES).putLong(time.packed()).array());
   }
 
-  /**
-   * Returns a copy that marks its event as the manual decision on one that was set aside.
-   */
+  /** Returns a copy that marks its event as the manual decision on one that was set aside. */
   @InternalApi
-public EventFields withRuling(Ruling ruling) {
+  public EventFields withRuling(Ruling ruling) {
     ReplicaId replica = ruling.event().replica();
     byte[] name = replica.name().getBytes(StandardCharsets.UTF_8);
     ByteBuffer value = ByteBuffer.allocate(RULING_HEADER + name.length);
@@ -238,11 +236,9 @@ public EventFields withRuling(Ruling ruling) {
     return with(RULING, value.putLong(replica.incarnation()).put(name).array());
   }
 
-  /**
-   * Returns the manual decision that the event stands for; null for other events.
-   */
+  /** Returns the manual decision that the event stands for; null for other events. */
   @InternalApi
-public @Nullable Ruling ruling() {
+  public @Nullable Ruling ruling() {
     byte[] value = values.get(RULING);
     if (value == null) {
       return null;
@@ -264,7 +260,7 @@ public @Nullable Ruling ruling() {
    * @param count the number of the command's events, at most 65,536
    */
   @InternalApi
-public EventFields inCommand(int index, int count) {
+  public EventFields inCommand(int index, int count) {
     if (index < 0 || index >= count || count > Character.MAX_VALUE + 1) {
       throw new IllegalArgumentException(
           "a command has 1 to 65,536 events, but got event " + index + " of " + count);
@@ -317,11 +313,9 @@ public EventFields inCommand(int index, int count) {
     return value != null && value[0] != CONDITIONAL;
   }
 
-  /**
-   * Returns a copy that is {@linkplain #isCheckedAgainstTimers checked against timers}.
-   */
+  /** Returns a copy that is {@linkplain #isCheckedAgainstTimers checked against timers}. */
   @InternalApi
-public EventFields checkedAgainstTimers() {
+  public EventFields checkedAgainstTimers() {
     return with(TIMER_CHECK, new byte[] {1});
   }
 
@@ -330,7 +324,7 @@ public EventFields checkedAgainstTimers() {
    * first written, or the ruling on such a conflict.
    */
   @InternalApi
-public boolean isCheckedAgainstTimers() {
+  public boolean isCheckedAgainstTimers() {
     return values.containsKey(TIMER_CHECK);
   }
 

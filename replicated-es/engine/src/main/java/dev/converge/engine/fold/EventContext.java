@@ -1,11 +1,10 @@
 package dev.converge.engine.fold;
 
-import dev.converge.crdt.internal.InternalApi;
-
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
@@ -30,7 +29,7 @@ public final class EventContext {
   private @Nullable List<Dot> concurrentWith;
 
   @InternalApi
-public EventContext(
+  public EventContext(
       ReplicatedEvent<?> event,
       Decision<?> decision,
       UnaryOperator<Dot> counted,
@@ -169,7 +168,8 @@ public EventContext(
 
   /** All events of a context precede its event, so counting them finds whether others do too. */
   @InternalApi
-public static boolean isConcurrent(EntityModel<?, ?> model, ReplicatedEvent<?> event, long preceding) {
+  public static boolean isConcurrent(
+      EntityModel<?, ?> model, ReplicatedEvent<?> event, long preceding) {
     if (model.commutes()) {
       throw new IllegalStateException(
           "concurrent() depends on the order of events, so the entity's commutes() must return false");
@@ -190,7 +190,7 @@ public static boolean isConcurrent(EntityModel<?, ?> model, ReplicatedEvent<?> e
 
   /** Ends the validity: the fold moves on, and a later look would see other rivals. */
   @InternalApi
-public void close() {
+  public void close() {
     rivals = null;
   }
 }

@@ -1,12 +1,10 @@
 package dev.converge.engine.fold;
 
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.engine.internal.fold.Base;
 import dev.converge.engine.internal.fold.FoldOptions;
 import dev.converge.engine.internal.fold.IndexedConflict;
-
-import dev.converge.crdt.internal.InternalApi;
-
-import dev.converge.crdt.clock.Dot;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,16 +42,14 @@ public final class FoldException extends RuntimeException {
     this.dot = dot;
   }
 
-  /**
-   * Returns the exception that another worker has reported.
-   */
+  /** Returns the exception that another worker has reported. */
   @InternalApi
-public static FoldException relayed(String message, Dot dot, @Nullable Throwable cause) {
+  public static FoldException relayed(String message, Dot dot, @Nullable Throwable cause) {
     return new FoldException(message, dot, cause);
   }
 
   @InternalApi
-public static FoldException threw(FoldOptions options, Dot dot, String who, Throwable cause) {
+  public static FoldException threw(FoldOptions options, Dot dot, String who, Throwable cause) {
     return new FoldException(options, dot, who + " threw", cause + MUST_ACCEPT, cause);
   }
 
@@ -63,7 +59,7 @@ public static FoldException threw(FoldOptions options, Dot dot, String who, Thro
    * @param did what it did
    */
   @InternalApi
-public static FoldException impure(
+  public static FoldException impure(
       FoldOptions options, Dot dot, String who, String did, String evidence) {
     return new FoldException(
         options,
@@ -80,7 +76,7 @@ public static FoldException impure(
    * error, nor a failure to provide the state, nor a forbidden read of it.
    */
   @InternalApi
-public FoldException inState() {
+  public FoldException inState() {
     dependsOnState =
         getCause() instanceof Exception thrown
             && !Base.hasFailedIn(thrown)
@@ -90,14 +86,14 @@ public FoldException inState() {
 
   /** Returns a copy of an exception from {@link #threw} with other advice. */
   @InternalApi
-public FoldException withAdvice(String advice) {
+  public FoldException withAdvice(String advice) {
     String message = String.valueOf(getMessage()).replace(MUST_ACCEPT + REMEDY, ". " + advice);
     return new FoldException(message, dot, getCause());
   }
 
   /** Returns whether the event might have been folded after other events. */
   @InternalApi
-public boolean dependsOnState() {
+  public boolean dependsOnState() {
     return dependsOnState;
   }
 

@@ -1,9 +1,8 @@
 package dev.converge.engine.testkit;
 
-import dev.converge.crdt.internal.InternalApi;
-
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.engine.conflict.Escalation;
 import dev.converge.engine.internal.fold.NaiveFold;
 import java.util.List;
@@ -22,7 +21,8 @@ public final class Author<S> {
   private NaiveFold.@Nullable Result<S, ?> folded;
 
   @InternalApi
-public Author(Dot dot, CausalContext context, Supplier<? extends NaiveFold.Result<S, ?>> folding) {
+  public Author(
+      Dot dot, CausalContext context, Supplier<? extends NaiveFold.Result<S, ?>> folding) {
     this.dot = dot;
     this.context = context;
     this.folding = folding;

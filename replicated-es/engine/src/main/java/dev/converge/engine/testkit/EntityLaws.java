@@ -1,20 +1,19 @@
 package dev.converge.engine.testkit;
 
-import dev.converge.engine.testkit.internal.RandomHistories;
-
 import static dev.converge.crdt.internal.Backports.listOf;
 
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.internal.fold.CopyingModel;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.FoldException;
-import dev.converge.engine.internal.fold.FoldOptions;
 import dev.converge.engine.fold.Folded;
-import dev.converge.engine.internal.fold.IndexedFold;
 import dev.converge.engine.fold.ModelSource;
+import dev.converge.engine.internal.fold.CopyingModel;
+import dev.converge.engine.internal.fold.FoldOptions;
+import dev.converge.engine.internal.fold.IndexedFold;
 import dev.converge.engine.internal.fold.NaiveFold;
 import dev.converge.engine.internal.fold.SetAside;
+import dev.converge.engine.testkit.internal.RandomHistories;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -289,12 +288,11 @@ public final class EntityLaws<S, E> {
         .filter(
             one -> one.decision() instanceof Decision.Escalate && one.concurrentWith().isEmpty())
         .findFirst()
-        .flatMap(
-            first -> {
-              IndexedFold<S, E> fold = new IndexedFold<>(model);
-              fold.insert(events);
-              return fold.misfit(first.dot()).map(SetAside::unexpected);
-            });
+        .flatMap(first -> {
+          IndexedFold<S, E> fold = new IndexedFold<>(model);
+          fold.insert(events);
+          return fold.misfit(first.dot()).map(SetAside::unexpected);
+        });
   }
 
   private Breach<E> breach(FoldException e) {

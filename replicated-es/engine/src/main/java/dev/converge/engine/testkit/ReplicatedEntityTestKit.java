@@ -1,19 +1,18 @@
 package dev.converge.engine.testkit;
 
-import dev.converge.engine.testkit.internal.CommandHandler;
-import dev.converge.engine.testkit.internal.CommandOutcome;
-
 import static dev.converge.crdt.internal.Backports.listOf;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.internal.fold.CopyingModel;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.Folded;
+import dev.converge.engine.internal.fold.CopyingModel;
 import dev.converge.engine.internal.fold.NaiveFold;
 import dev.converge.engine.internal.replica.TimerItem;
+import dev.converge.engine.testkit.internal.CommandHandler;
+import dev.converge.engine.testkit.internal.CommandOutcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -325,14 +324,9 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   private static <E> List<Folded<E>> decided(TestReplica<?, E, ?> replica) {
     return listOf(
         replica.history().stream()
-            .map(
-                one ->
-                    new Folded<>(
-                        one.event(),
-                        one.decision(),
-                        one.concurrentWith(),
-                        one.duplicateOf(),
-                        false)));
+            .map(one ->
+                new Folded<>(
+                    one.event(), one.decision(), one.concurrentWith(), one.duplicateOf(), false)));
   }
 
   private void requireState(TestReplica<S, E, C> replica, String other, S state) {

@@ -1,8 +1,5 @@
 package dev.converge.engine.testkit;
 
-import dev.converge.engine.testkit.internal.CommandHandler;
-import dev.converge.engine.testkit.internal.CommandOutcome;
-
 import static dev.converge.crdt.internal.Backports.listOf;
 
 import dev.converge.crdt.clock.CausalContext;
@@ -15,19 +12,21 @@ import dev.converge.engine.conflict.Escalation;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.internal.fold.CopyingModel;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.FoldException;
-import dev.converge.engine.internal.fold.FoldOptions;
-import dev.converge.engine.internal.fold.FoldRules;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.Judged;
+import dev.converge.engine.internal.fold.CopyingModel;
+import dev.converge.engine.internal.fold.FoldOptions;
+import dev.converge.engine.internal.fold.FoldRules;
 import dev.converge.engine.internal.fold.SetAside;
 import dev.converge.engine.internal.replica.EntityFrontier;
 import dev.converge.engine.internal.replica.EntityReplica;
 import dev.converge.engine.internal.sync.AdmitResult;
 import dev.converge.engine.internal.sync.SyncBatch;
 import dev.converge.engine.internal.sync.SyncLimits;
+import dev.converge.engine.testkit.internal.CommandHandler;
+import dev.converge.engine.testkit.internal.CommandOutcome;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,5 @@
 package dev.converge.engine.fold;
 
-import dev.converge.engine.internal.fold.FoldOptions;
-import dev.converge.engine.internal.fold.IndexedFold;
-
 import static dev.converge.engine.support.Events.event;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +8,8 @@ import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.internal.fold.FoldOptions;
+import dev.converge.engine.internal.fold.IndexedFold;
 import dev.converge.engine.support.Models;
 import dev.converge.engine.support.Models.Model;
 import dev.converge.engine.support.Note;

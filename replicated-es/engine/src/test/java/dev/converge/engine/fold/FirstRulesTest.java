@@ -1,10 +1,9 @@
 package dev.converge.engine.fold;
 
-import dev.converge.engine.internal.fold.IndexedFold;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.internal.fold.IndexedFold;
 import dev.converge.engine.support.Models;
 import dev.converge.engine.support.Note;
 import dev.converge.engine.support.RandomHistory;

@@ -1,13 +1,12 @@
 package dev.converge.engine.fold;
 
-import dev.converge.engine.internal.fold.IndexedFold;
-import dev.converge.engine.internal.fold.NaiveFold;
-
 import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.CreatePolicy;
 import dev.converge.engine.conflict.DeletePolicy;
 import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.internal.fold.IndexedFold;
+import dev.converge.engine.internal.fold.NaiveFold;
 import dev.converge.engine.support.Models;
 import dev.converge.engine.support.Note;
 import dev.converge.engine.support.RandomHistory;

@@ -1,8 +1,5 @@
 package dev.converge.engine.fold;
 
-import dev.converge.engine.internal.fold.FoldRules;
-import dev.converge.engine.internal.fold.IndexedFold;
-
 import static dev.converge.engine.support.Events.event;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +10,8 @@ import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.internal.fold.FoldRules;
+import dev.converge.engine.internal.fold.IndexedFold;
 import dev.converge.engine.support.Models;
 import dev.converge.engine.support.Note;
 import dev.converge.engine.support.RandomHistory;

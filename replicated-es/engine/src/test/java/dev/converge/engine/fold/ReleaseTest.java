@@ -1,11 +1,5 @@
 package dev.converge.engine.fold;
 
-import dev.converge.engine.internal.fold.FoldCheckpoint;
-import dev.converge.engine.internal.fold.FoldOptions;
-import dev.converge.engine.internal.fold.FoldRules;
-import dev.converge.engine.internal.fold.IndexedFold;
-import dev.converge.engine.internal.fold.NaiveFold;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.CausalContext;
@@ -19,6 +13,11 @@ import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.internal.fold.FoldCheckpoint;
+import dev.converge.engine.internal.fold.FoldOptions;
+import dev.converge.engine.internal.fold.FoldRules;
+import dev.converge.engine.internal.fold.IndexedFold;
+import dev.converge.engine.internal.fold.NaiveFold;
 import dev.converge.engine.support.Models;
 import dev.converge.engine.support.Note;
 import dev.converge.engine.support.RandomHistory;
@@ -239,12 +238,11 @@ class ReleaseTest {
       Map<ReplicaId, Long> last = new HashMap<>();
       held.stream()
           .sorted(ReplicatedEvent.TOTAL_ORDER)
-          .forEach(
-              event -> {
-                if (event.dot().sequence() == last.getOrDefault(event.replica(), 0L) + 1) {
-                  last.put(event.replica(), event.dot().sequence());
-                }
-              });
+          .forEach(event -> {
+            if (event.dot().sequence() == last.getOrDefault(event.replica(), 0L) + 1) {
+              last.put(event.replica(), event.dot().sequence());
+            }
+          });
       return last;
     }
 
@@ -283,9 +281,8 @@ class ReleaseTest {
 
     private static List<Folded<Note>> withoutFinality(List<Folded<Note>> history) {
       return history.stream()
-          .map(
-              f ->
-                  new Folded<>(f.event(), f.decision(), f.concurrentWith(), f.duplicateOf(), false))
+          .map(f ->
+              new Folded<>(f.event(), f.decision(), f.concurrentWith(), f.duplicateOf(), false))
           .toList();
     }
 

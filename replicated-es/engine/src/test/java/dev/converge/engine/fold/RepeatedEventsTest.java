@@ -1,10 +1,5 @@
 package dev.converge.engine.fold;
 
-import dev.converge.engine.internal.fold.FoldCheckpoint;
-import dev.converge.engine.internal.fold.FoldOptions;
-import dev.converge.engine.internal.fold.IndexedFold;
-import dev.converge.engine.internal.fold.NaiveFold;
-
 import static dev.converge.engine.support.Events.event;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +9,10 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.internal.fold.FoldCheckpoint;
+import dev.converge.engine.internal.fold.FoldOptions;
+import dev.converge.engine.internal.fold.IndexedFold;
+import dev.converge.engine.internal.fold.NaiveFold;
 import dev.converge.engine.support.Events;
 import dev.converge.engine.support.Models;
 import dev.converge.engine.support.Note;

@@ -1,9 +1,5 @@
 package dev.converge.engine.fold;
 
-import dev.converge.engine.internal.fold.FoldOptions;
-import dev.converge.engine.internal.fold.IndexedFold;
-import dev.converge.engine.internal.fold.NaiveFold;
-
 import static dev.converge.engine.support.Events.event;
 import static dev.converge.engine.support.Wallet.change;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,6 +14,9 @@ import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.EventFields.Ruling;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.internal.fold.FoldOptions;
+import dev.converge.engine.internal.fold.IndexedFold;
+import dev.converge.engine.internal.fold.NaiveFold;
 import dev.converge.engine.support.Events;
 import dev.converge.engine.support.Models.Model;
 import dev.converge.engine.support.Note;

@@ -239,12 +239,11 @@ final class Epochs {
   private VersionVector told() {
     VersionVector[] told = {membership.durable().held()};
     disk.held()
-        .forEach(
-            (origin, lsn) -> {
-              if (!membership.fenced().contains(origin)) {
-                told[0] = told[0].with(origin, lsn);
-              }
-            });
+        .forEach((origin, lsn) -> {
+          if (!membership.fenced().contains(origin)) {
+            told[0] = told[0].with(origin, lsn);
+          }
+        });
     return told[0];
   }
 
@@ -283,12 +282,11 @@ final class Epochs {
     }
     confirmed(from, tell.epoch(), tell.held());
     tell.promises()
-        .forEach(
-            (replica, promise) -> {
-              if (!precedesRecordInTail(replica, promise)) {
-                frontiers.promised(replica, promise);
-              }
-            });
+        .forEach((replica, promise) -> {
+          if (!precedesRecordInTail(replica, promise)) {
+            frontiers.promised(replica, promise);
+          }
+        });
     shell.advance();
   }
 

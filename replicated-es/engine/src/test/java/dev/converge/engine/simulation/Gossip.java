@@ -5,9 +5,9 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.internal.frontier.Promise;
-import dev.converge.engine.support.Note;
 import dev.converge.engine.internal.sync.SyncBatch;
 import dev.converge.engine.internal.sync.SyncLimits;
+import dev.converge.engine.support.Note;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -189,12 +189,11 @@ final class Gossip {
       return;
     }
     tell.promises()
-        .forEach(
-            (origin, promise) -> {
-              if (promise.lsn() <= disk.held().get(origin)) {
-                vouched.merge(origin, promise, (a, b) -> a.time().compareTo(b.time()) >= 0 ? a : b);
-              }
-            });
+        .forEach((origin, promise) -> {
+          if (promise.lsn() <= disk.held().get(origin)) {
+            vouched.merge(origin, promise, (a, b) -> a.time().compareTo(b.time()) >= 0 ? a : b);
+          }
+        });
     if (!tell.held().covers(disk.held())) {
       sendMissing(from, tell.held());
     }

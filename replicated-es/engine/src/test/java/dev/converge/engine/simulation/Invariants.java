@@ -249,17 +249,16 @@ final class Invariants {
         .epochs()
         .frontiers()
         .safe()
-        .forEach(
-            (origin, lsn) ->
-                require(
-                    isInNextBase(origin, lsn),
-                    () ->
-                        shell
-                            + " counts row "
-                            + lsn
-                            + " of "
-                            + origin
-                            + " without an active majority"));
+        .forEach((origin, lsn) ->
+            require(
+                isInNextBase(origin, lsn),
+                () ->
+                    shell
+                        + " counts row "
+                        + lsn
+                        + " of "
+                        + origin
+                        + " without an active majority"));
   }
 
   /** Returns whether every quorum has an active member with a row, or the row is in the base. */

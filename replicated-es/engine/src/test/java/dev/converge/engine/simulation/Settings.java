@@ -1,10 +1,10 @@
 package dev.converge.engine.simulation;
 
 import dev.converge.engine.conflict.Resolvers;
+import dev.converge.engine.internal.sync.SyncLimits;
 import dev.converge.engine.support.Models;
 import dev.converge.engine.support.Models.Model;
 import dev.converge.engine.support.Note;
-import dev.converge.engine.internal.sync.SyncLimits;
 import java.util.List;
 import java.util.SplittableRandom;
 

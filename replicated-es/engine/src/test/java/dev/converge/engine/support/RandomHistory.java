@@ -62,13 +62,12 @@ public final class RandomHistory {
   public static List<ReplicatedEvent<Note>> withExecutions(Random random, int size) {
     int share = random.nextInt(4);
     List<ReplicatedEvent<Note>> events = of(random, size);
-    events.replaceAll(
-        event -> {
-          EventFields fields = event.fields();
-          return random.nextInt(3) >= share
-              ? event
-              : with(event, random.nextInt(20) == 0 ? fields.voided() : fields.linearizable());
-        });
+    events.replaceAll(event -> {
+      EventFields fields = event.fields();
+      return random.nextInt(3) >= share
+          ? event
+          : with(event, random.nextInt(20) == 0 ? fields.voided() : fields.linearizable());
+    });
     return events;
   }
 

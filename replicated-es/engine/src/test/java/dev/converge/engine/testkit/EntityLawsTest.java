@@ -125,13 +125,12 @@ class EntityLawsTest {
   void aHandlerThatDoesNotAnswerForEveryEventIsFound() {
     LawViolation found =
         violation(
-            with(
-                (list, note, context) -> {
-                  if (note.text().equals("v2")) {
-                    throw new IllegalStateException("no v2 here");
-                  }
-                  return list;
-                }));
+            with((list, note, context) -> {
+              if (note.text().equals("v2")) {
+                throw new IllegalStateException("no v2 here");
+              }
+              return list;
+            }));
     assertThat(found.law()).isEqualTo(EntityLaws.Law.TOTAL);
     assertThat(found).hasMessageContaining("no v2 here");
     assertThat(found.historySize()).isEqualTo(1);
@@ -159,17 +158,16 @@ class EntityLawsTest {
         Models.assign(Resolvers.decidedBy(Note::resolution, Resolvers.escalate(Note::keys, true)));
     int[] decisions = new int[1];
     EntityLaws.of(model)
-        .events(
-            (author, random) -> {
-              if (author.openConflicts().isEmpty() || random.nextBoolean()) {
-                return note(random);
-              }
-              var conflict = author.openConflicts().get(0);
-              decisions[0]++;
-              assertThat(Resolution.of(conflict.id(), conflict.sides()).sides())
-                  .isEqualTo(conflict.sides());
-              return Note.decision(Set.of("k0"), conflict.id(), List.copyOf(conflict.sides()));
-            })
+        .events((author, random) -> {
+          if (author.openConflicts().isEmpty() || random.nextBoolean()) {
+            return note(random);
+          }
+          var conflict = author.openConflicts().get(0);
+          decisions[0]++;
+          assertThat(Resolution.of(conflict.id(), conflict.sides()).sides())
+              .isEqualTo(conflict.sides());
+          return Note.decision(Set.of("k0"), conflict.id(), List.copyOf(conflict.sides()));
+        })
         .histories(100)
         .check();
     assertThat(decisions[0]).isPositive();

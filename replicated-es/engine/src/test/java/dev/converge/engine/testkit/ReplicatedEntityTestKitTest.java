@@ -1,7 +1,5 @@
 package dev.converge.engine.testkit;
 
-import dev.converge.engine.testkit.internal.CommandOutcome;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +12,7 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.testkit.internal.CommandOutcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -8,9 +8,9 @@ import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.internal.membership.EpochChange;
 import dev.converge.engine.internal.membership.ReplicaSet;
 import dev.converge.engine.internal.replica.EntityReplica;
+import dev.converge.engine.internal.sync.SyncLimits;
 import dev.converge.engine.support.Models;
 import dev.converge.engine.support.Note;
-import dev.converge.engine.internal.sync.SyncLimits;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -84,17 +84,15 @@ final class Invariants {
     node.membership
         .roster()
         .cutOffs()
-        .forEach(
-            (gone, cutOff) -> {
-              long has =
-                  Math.max(
-                      node.membership.isActive() ? node.log(gone).size() : 0,
-                      node.frontiers.safe.get(gone));
-              require(
-                  has <= cutOff,
-                  () ->
-                      node.id + " has " + gone + " up to " + has + ", past its cut-off " + cutOff);
-            });
+        .forEach((gone, cutOff) -> {
+          long has =
+              Math.max(
+                  node.membership.isActive() ? node.log(gone).size() : 0,
+                  node.frontiers.safe.get(gone));
+          require(
+              has <= cutOff,
+              () -> node.id + " has " + gone + " up to " + has + ", past its cut-off " + cutOff);
+        });
   }
 
   /** Checks that the remaining members have everything that was final before a retirement. */
@@ -133,13 +131,12 @@ final class Invariants {
   /** Checks that no dot and no epoch has two contents. */
   private static void compare(Node node, Node other) {
     node.journal()
-        .forEach(
-            (origin, log) -> {
-              List<Entry> there = other.log(origin);
-              for (int i = 0; i < Math.min(log.size(), there.size()); i++) {
-                sameEntry(origin, log.get(i), there.get(i));
-              }
-            });
+        .forEach((origin, log) -> {
+          List<Entry> there = other.log(origin);
+          for (int i = 0; i < Math.min(log.size(), there.size()); i++) {
+            sameEntry(origin, log.get(i), there.get(i));
+          }
+        });
     List<EpochChange> here = node.membership.durable().history().changes();
     List<EpochChange> there = other.membership.durable().history().changes();
     for (int i = 0; i < Math.min(here.size(), there.size()); i++) {

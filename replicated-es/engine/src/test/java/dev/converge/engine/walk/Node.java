@@ -114,12 +114,11 @@ final class Node {
   VersionVector dots() {
     if (dots == null) {
       TreeMap<ReplicaId, Long> events = new TreeMap<>();
-      arrived.forEach(
-          entry -> {
-            if (entry.event() != null) {
-              events.merge(entry.event().replica(), 1L, Long::sum);
-            }
-          });
+      arrived.forEach(entry -> {
+        if (entry.event() != null) {
+          events.merge(entry.event().replica(), 1L, Long::sum);
+        }
+      });
       dots = VersionVector.of(events);
     }
     return dots;

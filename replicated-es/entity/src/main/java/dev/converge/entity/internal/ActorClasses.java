@@ -1,14 +1,11 @@
 package dev.converge.entity.internal;
 
-import dev.converge.pekko.EntityType;
-
 import dev.converge.entity.internal.TypeCodecs.EntityClasses;
 import dev.converge.entity.internal.types.ActorSerializers;
+import dev.converge.pekko.EntityType;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The entity factory of a type whose commands are handled by Pekko actors.
- */
+/** The entity factory of a type whose commands are handled by Pekko actors. */
 public interface ActorClasses {
   /** Returns the classes of the type's commands, events and states. */
   EntityClasses classes();

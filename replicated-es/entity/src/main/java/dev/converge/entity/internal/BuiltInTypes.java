@@ -2,7 +2,6 @@ package dev.converge.entity.internal;
 
 import dev.converge.pekko.EntityType;
 
-
 /** Marks Converge's own entity types; see {@link TypeOptions#isBuiltIn}. */
 public final class BuiltInTypes {
   private BuiltInTypes() {}

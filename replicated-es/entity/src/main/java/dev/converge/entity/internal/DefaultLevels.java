@@ -3,7 +3,6 @@ package dev.converge.entity.internal;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.WriteLevel;
-
 import org.jspecify.annotations.Nullable;
 
 /**

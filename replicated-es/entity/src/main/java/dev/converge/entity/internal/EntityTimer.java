@@ -1,9 +1,8 @@
 package dev.converge.entity.internal;
 
-import dev.converge.pekko.EntityType;
-
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.internal.replica.TimerItem;
+import dev.converge.pekko.EntityType;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

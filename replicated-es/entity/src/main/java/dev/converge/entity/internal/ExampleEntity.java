@@ -3,9 +3,7 @@ package dev.converge.entity.internal;
 import java.util.List;
 import java.util.function.Function;
 
-/**
- * Creates the instance from which a type learns its classes and options.
- */
+/** Creates the instance from which a type learns its classes and options. */
 public final class ExampleEntity {
   private static final String ID = "example";
 

@@ -1,11 +1,10 @@
 package dev.converge.entity.internal;
 
-import dev.converge.pekko.EntityType;
-
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.entity.internal.codec.LoggedWarnings;
 import dev.converge.entity.internal.value.GuardedModel;
 import dev.converge.entity.internal.value.HandlerChecks;
+import dev.converge.pekko.EntityType;
 import java.util.function.Consumer;
 
 /**

@@ -1,13 +1,12 @@
 package dev.converge.entity.internal;
 
-import dev.converge.pekko.EventCodec;
-import dev.converge.pekko.JacksonMigration;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.entity.internal.TypeCodecs.CborEventCodec;
 import dev.converge.entity.internal.codec.StateTrees;
 import dev.converge.entity.internal.types.WireException;
+import dev.converge.pekko.EventCodec;
+import dev.converge.pekko.JacksonMigration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;

@@ -1,5 +1,11 @@
 package dev.converge.entity.internal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.converge.crdt.internal.Sha256;
+import dev.converge.engine.event.OriginId;
+import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.fold.Folded;
 import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
@@ -7,13 +13,6 @@ import dev.converge.pekko.FinalEvent;
 import dev.converge.pekko.Reaction;
 import dev.converge.pekko.ReactionContext;
 import dev.converge.pekko.WriteLevelNotReachedException;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import dev.converge.crdt.internal.Sha256;
-import dev.converge.engine.event.OriginId;
-import dev.converge.engine.fold.FoldException;
-import dev.converge.engine.fold.Folded;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

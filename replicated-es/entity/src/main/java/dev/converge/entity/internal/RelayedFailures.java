@@ -9,7 +9,6 @@ import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.PreconditionFailedException;
 import dev.converge.pekko.RequestReusedException;
 import dev.converge.pekko.StaleContextException;
-
 import java.util.function.Function;
 
 /**

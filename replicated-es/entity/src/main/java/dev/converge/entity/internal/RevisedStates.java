@@ -1,10 +1,9 @@
 package dev.converge.entity.internal;
 
-import dev.converge.pekko.StateCodec;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.entity.internal.TypeCodecs.CborStateCodec;
 import dev.converge.entity.internal.types.WireException;
+import dev.converge.pekko.StateCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +20,8 @@ public record RevisedStates<S>(
     implements StateCodec<S> {
 
   /** Returns {@code codec} under the revision and migrations that a type declares. */
-  public static <S> StateCodec<S> of(String type, StateCodec<S> codec, TypeOptions<?, ?, S> options) {
+  public static <S> StateCodec<S> of(
+      String type, StateCodec<S> codec, TypeOptions<?, ?, S> options) {
     StateCodec<S> plain = plain(codec);
     if (!options.migrations().isEmpty() && !(plain instanceof CborStateCodec)) {
       throw new IllegalArgumentException(

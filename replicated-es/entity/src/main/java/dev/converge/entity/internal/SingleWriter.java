@@ -1,9 +1,8 @@
 package dev.converge.entity.internal;
 
+import dev.converge.engine.conflict.Resolvers;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-
-import dev.converge.engine.conflict.Resolvers;
 
 /** An entity whose class was written for one writer. */
 public interface SingleWriter {

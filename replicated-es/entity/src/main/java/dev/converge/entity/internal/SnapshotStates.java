@@ -1,10 +1,9 @@
 package dev.converge.entity.internal;
 
-import dev.converge.pekko.StateCodec;
-
 import dev.converge.entity.internal.TypeCodecs.CborStateCodec;
 import dev.converge.entity.internal.codec.CborStates;
 import dev.converge.entity.internal.types.WireException;
+import dev.converge.pekko.StateCodec;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 

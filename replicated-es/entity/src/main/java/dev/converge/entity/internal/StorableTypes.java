@@ -1,14 +1,13 @@
 package dev.converge.entity.internal;
 
-import dev.converge.pekko.EntityType;
-import dev.converge.pekko.StateCodec;
-
 import com.fasterxml.jackson.databind.JavaType;
 import dev.converge.entity.internal.TypeCodecs.CborEventCodec;
 import dev.converge.entity.internal.TypeCodecs.CborStateCodec;
 import dev.converge.entity.internal.types.ActorSerializers;
 import dev.converge.entity.internal.types.CodecSettings;
 import dev.converge.entity.internal.types.TypeGraph;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.StateCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,10 +1,9 @@
 package dev.converge.entity.internal;
 
-import dev.converge.pekko.EntityType;
-
 import dev.converge.entity.internal.codec.Cbor;
 import dev.converge.entity.internal.types.WireException;
 import dev.converge.entity.internal.value.Copies;
+import dev.converge.pekko.EntityType;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,5 @@
 package dev.converge.entity.internal;
 
-import dev.converge.pekko.EntityType;
-import dev.converge.pekko.StateCodec;
-
 import dev.converge.crdt.internal.Backports;
 import dev.converge.entity.internal.TypeCodecs.CborEventCodec;
 import dev.converge.entity.internal.TypeCodecs.CborStateCodec;
@@ -12,6 +9,8 @@ import dev.converge.entity.internal.types.TypeGraph;
 import dev.converge.entity.internal.types.WireException;
 import dev.converge.entity.internal.value.BuiltInCode;
 import dev.converge.entity.internal.value.Copies;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.StateCodec;
 import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.List;

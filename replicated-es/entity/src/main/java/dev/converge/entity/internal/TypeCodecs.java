@@ -1,10 +1,5 @@
 package dev.converge.entity.internal;
 
-import dev.converge.pekko.EntityType;
-import dev.converge.pekko.EventCodec;
-import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.StateCodec;
-
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import dev.converge.entity.internal.codec.Cbor;
@@ -12,6 +7,10 @@ import dev.converge.entity.internal.codec.CborStates;
 import dev.converge.entity.internal.types.CodecSettings;
 import dev.converge.entity.internal.types.ReplyRefs;
 import dev.converge.entity.internal.types.TypeGraph;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EventCodec;
+import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.StateCodec;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -30,7 +29,8 @@ public final class TypeCodecs<C, S> {
     /** Whether the class comes from the entity, so that all its declared parts must be readable. */
     final boolean isInferred;
 
-    public CborEventCodec(JavaType type, TypeGraph.Use use, boolean isInferred, CodecSettings settings) {
+    public CborEventCodec(
+        JavaType type, TypeGraph.Use use, boolean isInferred, CodecSettings settings) {
       super(type, use, settings);
       this.isInferred = isInferred;
     }
@@ -48,7 +48,8 @@ public final class TypeCodecs<C, S> {
     return settingsOf(type.options(), type.factory());
   }
 
-  public static CodecSettings settingsOf(TypeOptions<?, ?, ?> options, Function<String, ?> factory) {
+  public static CodecSettings settingsOf(
+      TypeOptions<?, ?, ?> options, Function<String, ?> factory) {
     return new CodecSettings(
         options.modules(), factory instanceof ActorClasses actors ? actors.serializers() : null);
   }

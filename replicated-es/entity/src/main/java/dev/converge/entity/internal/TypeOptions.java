@@ -1,10 +1,9 @@
 package dev.converge.entity.internal;
 
-import dev.converge.pekko.EntityType;
-import dev.converge.pekko.EventCodec;
-
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EventCodec;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

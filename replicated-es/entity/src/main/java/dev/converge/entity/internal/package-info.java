@@ -1,6 +1,4 @@
-/**
- * The options, codecs and checks behind an entity type.
- */
+/** The options, codecs and checks behind an entity type. */
 @NullMarked
 package dev.converge.entity.internal;
 

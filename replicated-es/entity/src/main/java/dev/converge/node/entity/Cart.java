@@ -1,16 +1,15 @@
 package dev.converge.node.entity;
 
-import dev.converge.entity.internal.builtin.Decisions;
-import dev.converge.entity.internal.builtin.NotLoaded;
-import dev.converge.entity.internal.builtin.SortedTree;
-
-import dev.converge.crdt.internal.InternalApi;
-
 import static dev.converge.crdt.internal.Backports.listOf;
 
 import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.entity.internal.builtin.Decisions;
+import dev.converge.entity.internal.builtin.NotLoaded;
+import dev.converge.entity.internal.builtin.SortedTree;
+import dev.converge.entity.internal.types.BuiltInEntity;
 import dev.converge.node.entity.CartEvent.Added;
 import dev.converge.node.entity.CartEvent.CheckedOut;
 import dev.converge.node.entity.CartEvent.Decided;
@@ -25,7 +24,6 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.StaleCommands;
-import dev.converge.entity.internal.types.BuiltInEntity;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -80,7 +78,7 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
       SortedSet<Dot> checkouts,
       SortedSet<Dot> expiries) {
     @InternalApi
-public static final State EMPTY =
+    public static final State EMPTY =
         new State(Collections.emptySortedMap(), Collections.emptySortedSet());
 
     /** Copies the items, unless they are those of another state. */
@@ -103,7 +101,7 @@ public static final State EMPTY =
     }
 
     @InternalApi
-public boolean isEmpty() {
+    public boolean isEmpty() {
       return items.isEmpty() && checkouts.isEmpty();
     }
 

@@ -1,11 +1,10 @@
 package dev.converge.node.entity;
 
-import dev.converge.entity.internal.builtin.Decisions;
-
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.converge.crdt.clock.Dot;
+import dev.converge.entity.internal.builtin.Decisions;
 import java.math.BigInteger;
 import java.util.Collections;
 import java.util.List;

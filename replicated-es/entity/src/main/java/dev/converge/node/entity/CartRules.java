@@ -1,13 +1,12 @@
 package dev.converge.node.entity;
 
-import dev.converge.entity.internal.builtin.Decisions;
-import dev.converge.entity.internal.builtin.RecoveredChange;
-
 import dev.converge.engine.conflict.Conflict;
 import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Resolution;
 import dev.converge.engine.conflict.Rival;
+import dev.converge.entity.internal.builtin.Decisions;
+import dev.converge.entity.internal.builtin.RecoveredChange;
 import dev.converge.node.entity.CartEvent.CheckedOut;
 import dev.converge.node.entity.CartEvent.Decided;
 import java.util.Optional;
@@ -61,15 +60,13 @@ final class CartRules implements ConflictResolver<Cart.State, CartEvent> {
     }
     if (conflict.event().payload() instanceof CheckedOut) {
       return first(conflict, CHANGE)
-          .map(
-              change ->
-                  Decision.<CartEvent>escalateAndApply(
-                      "the cart was checked out without having seen " + described(change)))
-          .orElseGet(
-              () ->
-                  first(conflict, CHECKOUT).isPresent()
-                      ? Decision.apply("checked out twice")
-                      : Decision.apply());
+          .map(change ->
+              Decision.<CartEvent>escalateAndApply(
+                  "the cart was checked out without having seen " + described(change)))
+          .orElseGet(() ->
+              first(conflict, CHECKOUT).isPresent()
+                  ? Decision.apply("checked out twice")
+                  : Decision.apply());
     }
     if (conflict.event().payload() instanceof CartEvent.QuantitySet set) {
       Optional<Rival<CartEvent>> newer =
@@ -85,12 +82,11 @@ final class CartRules implements ConflictResolver<Cart.State, CartEvent> {
       }
     }
     return first(conflict, CHECKOUT)
-        .map(
-            checkout ->
-                Decision.<CartEvent>escalateAndApply(
-                    "not seen by the checkout "
-                        + checkout.dot()
-                        + ", which was made at the same time; it is kept"))
+        .map(checkout ->
+            Decision.<CartEvent>escalateAndApply(
+                "not seen by the checkout "
+                    + checkout.dot()
+                    + ", which was made at the same time; it is kept"))
         .orElseGet(Decision::apply);
   }
 

@@ -1,21 +1,19 @@
 package dev.converge.node.entity;
 
-import dev.converge.entity.internal.builtin.JsonStates;
-import dev.converge.entity.internal.builtin.KeyedJson;
-import dev.converge.entity.internal.builtin.SortedTree;
-
-import dev.converge.crdt.internal.InternalApi;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.internal.InternalApi;
+import dev.converge.entity.internal.BuiltInTypes;
+import dev.converge.entity.internal.builtin.JsonStates;
+import dev.converge.entity.internal.builtin.KeyedJson;
+import dev.converge.entity.internal.builtin.SortedTree;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
-import dev.converge.entity.internal.BuiltInTypes;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EventCodec;
 import java.math.BigInteger;
@@ -95,9 +93,8 @@ public final class CartType implements HostedType<CartEvent, CartEvent, Cart.Sta
     private static JsonNode form(Map<Dot, Cart.Contribution> contributions) {
       ArrayNode parts = Json.array();
       new TreeMap<>(contributions)
-          .forEach(
-              (dot, part) ->
-                  parts.addArray().add(dot.toString()).add(part.quantity()).add(part.set()));
+          .forEach((dot, part) ->
+              parts.addArray().add(dot.toString()).add(part.quantity()).add(part.set()));
       return parts;
     }
 
@@ -166,7 +163,7 @@ public final class CartType implements HostedType<CartEvent, CartEvent, Cart.Sta
 
   /** See {@link KeyedJson#of}. */
   @InternalApi
-public @Nullable KeyedJson<?> keyed(Cart.State state, boolean isCodec) {
+  public @Nullable KeyedJson<?> keyed(Cart.State state, boolean isCodec) {
     if (state.visible().items().size() < KeyedJson.MIN_MEMBERS) {
       return null;
     }

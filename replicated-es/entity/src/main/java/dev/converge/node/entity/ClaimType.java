@@ -1,7 +1,5 @@
 package dev.converge.node.entity;
 
-import dev.converge.entity.internal.builtin.JsonStates;
-
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -9,19 +7,20 @@ import dev.converge.engine.conflict.Conflict;
 import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.entity.internal.BuiltInTypes;
+import dev.converge.entity.internal.DefaultLevels;
+import dev.converge.entity.internal.builtin.JsonStates;
+import dev.converge.entity.internal.types.BatchRestrictions;
+import dev.converge.entity.internal.value.BuiltInCode;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
-import dev.converge.entity.internal.BuiltInTypes;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.CommandUser;
-import dev.converge.entity.internal.DefaultLevels;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.entity.internal.types.BatchRestrictions;
-import dev.converge.entity.internal.value.BuiltInCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -23,13 +23,13 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.type.LogicalType;
+import dev.converge.entity.internal.TypeCodecs;
+import dev.converge.entity.internal.types.Language;
+import dev.converge.entity.internal.types.TypeGraph;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityType;
-import dev.converge.entity.internal.TypeCodecs;
-import dev.converge.entity.internal.types.Language;
-import dev.converge.entity.internal.types.TypeGraph;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -196,9 +196,8 @@ final class DerivedCommands<C> {
 
   static String path(JsonMappingException e) {
     return e.getPath().stream()
-        .map(
-            step ->
-                step.getFieldName() == null ? String.valueOf(step.getIndex()) : step.getFieldName())
+        .map(step ->
+            step.getFieldName() == null ? String.valueOf(step.getIndex()) : step.getFieldName())
         .collect(Collectors.joining("."));
   }
 

@@ -18,13 +18,13 @@ import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.ClassUtil;
-import dev.converge.node.json.Json;
-import dev.converge.node.json.Schemas;
 import dev.converge.entity.internal.types.Language;
 import dev.converge.entity.internal.types.Obstacles;
 import dev.converge.entity.internal.types.ReplyRefs;
 import dev.converge.entity.internal.types.ScalaDefaults;
 import dev.converge.entity.internal.types.TypeGraph;
+import dev.converge.node.json.Json;
+import dev.converge.node.json.Schemas;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
@@ -240,12 +240,11 @@ final class DerivedSchemas {
       String tag =
           info.property().isEmpty() ? info.use().getDefaultPropertyName() : info.property();
       subtypes(bean.getType())
-          .forEach(
-              (name, subtype) -> {
-                ObjectNode one = of(subtype);
-                add(one, tag, Schemas.oneOf(name), true);
-                schema.withArrayProperty("oneOf").add(one);
-              });
+          .forEach((name, subtype) -> {
+            ObjectNode one = of(subtype);
+            add(one, tag, Schemas.oneOf(name), true);
+            schema.withArrayProperty("oneOf").add(one);
+          });
     }
     return schema;
   }

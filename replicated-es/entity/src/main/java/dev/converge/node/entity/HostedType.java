@@ -2,10 +2,10 @@ package dev.converge.node.entity;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.entity.internal.json.Numbers;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
-import dev.converge.entity.internal.json.Numbers;
 import dev.converge.node.json.Schemas;
 import dev.converge.pekko.EntityType;
 import java.nio.charset.StandardCharsets;

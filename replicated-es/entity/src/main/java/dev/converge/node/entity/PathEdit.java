@@ -1,14 +1,12 @@
 package dev.converge.node.entity;
 
-import dev.converge.entity.internal.builtin.JsonValues;
-
-import dev.converge.crdt.internal.InternalApi;
-
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.crdt.internal.InternalApi;
+import dev.converge.entity.internal.builtin.JsonValues;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
@@ -24,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param value the operand; JSON null for {@code unset}
  */
 public record PathEdit(Op op, List<String> path, JsonNode value) {
-  @InternalApi
-public static final int MAX_DEPTH = 32;
+  @InternalApi public static final int MAX_DEPTH = 32;
 
   /** The kinds of change. */
   public enum Op {
@@ -41,7 +38,7 @@ public static final int MAX_DEPTH = 32;
     PULL;
 
     @InternalApi
-public String text() {
+    public String text() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
@@ -103,7 +100,7 @@ public String text() {
   }
 
   @InternalApi
-public String dotted() {
+  public String dotted() {
     return String.join(".", path);
   }
 
@@ -119,13 +116,13 @@ public String dotted() {
 
   /** Tells whether the result is independent of the value that was there. */
   @InternalApi
-public boolean assigns() {
+  public boolean assigns() {
     return op == Op.SET || op == Op.UNSET;
   }
 
   /** Tells whether one of the two paths begins with the other. */
   @InternalApi
-public boolean overlaps(PathEdit other) {
+  public boolean overlaps(PathEdit other) {
     int common = Math.min(path.size(), other.path.size());
     return path.subList(0, common).equals(other.path.subList(0, common));
   }

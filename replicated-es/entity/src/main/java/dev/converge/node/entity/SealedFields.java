@@ -1,11 +1,9 @@
 package dev.converge.node.entity;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.entity.internal.builtin.Document;
 import dev.converge.entity.internal.builtin.SealedValue;
-
-import dev.converge.crdt.internal.InternalApi;
-
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Set;
 
 /**
@@ -43,7 +41,7 @@ public record SealedFields(Set<String> names) {
 
   /** Refuses a command that would store plaintext in one of the fields. */
   @InternalApi
-public void check(Document.Command command) {
+  public void check(Document.Command command) {
     if (names.isEmpty()) {
       return;
     }
@@ -57,7 +55,7 @@ public void check(Document.Command command) {
   }
 
   @InternalApi
-public void check(PathEdit edit) {
+  public void check(PathEdit edit) {
     if (contains(edit.field()) && !edit.assignsField()) {
       throw new IllegalArgumentException(
           "field '" + edit.field() + "' is sealed: it can only be set or unset as a whole");

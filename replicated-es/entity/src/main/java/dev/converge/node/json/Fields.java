@@ -1,16 +1,14 @@
 package dev.converge.node.json;
 
-import dev.converge.entity.internal.json.Form;
-import dev.converge.entity.internal.json.Numbers;
-
-import dev.converge.crdt.internal.InternalApi;
-
 import static dev.converge.crdt.internal.Backports.listOf;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.crdt.internal.InternalApi;
+import dev.converge.entity.internal.json.Form;
+import dev.converge.entity.internal.json.Numbers;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +46,7 @@ public final class Fields {
 
   /** Has an example for whatever is asked for, and lets {@code form} know of it. */
   @InternalApi
-public static Fields asking(Form form) {
+  public static Fields asking(Form form) {
     return new Fields("an example", Json.object(), form);
   }
 

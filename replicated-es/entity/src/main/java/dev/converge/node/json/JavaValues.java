@@ -1,7 +1,5 @@
 package dev.converge.node.json;
 
-import dev.converge.entity.internal.json.Numbers;
-
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,6 +9,7 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import dev.converge.entity.internal.json.Numbers;
 import java.io.IOException;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
@@ -63,20 +62,18 @@ final class JavaValues {
     module.addSerializer(Float.class, binary).addSerializer(float.class, binary);
     module.addSerializer(Double.class, binary).addSerializer(double.class, binary);
     JsonSerializer<Object> array =
-        serializer(
-            (values, to, others) -> {
-              to.writeStartArray();
-              for (int i = 0; i < Array.getLength(values); i++) {
-                writeBinary((Number) Array.get(values, i), to);
-              }
-              to.writeEndArray();
-            });
+        serializer((values, to, others) -> {
+          to.writeStartArray();
+          for (int i = 0; i < Array.getLength(values); i++) {
+            writeBinary((Number) Array.get(values, i), to);
+          }
+          to.writeEndArray();
+        });
     module.addSerializer(float[].class, array).addSerializer(double[].class, array);
     module.addSerializer(
         Optional.class,
-        serializer(
-            (Object value, JsonGenerator to, SerializerProvider others) ->
-                others.defaultSerializeValue(((Optional<?>) value).orElse(null), to)));
+        serializer((Object value, JsonGenerator to, SerializerProvider others) ->
+            others.defaultSerializeValue(((Optional<?>) value).orElse(null), to)));
     TIMES.forEach(type -> module.addSerializer(type, ToStringSerializer.instance));
     this.mapper = base.copy().registerModule(module);
   }

@@ -1,9 +1,5 @@
 package dev.converge.node.json;
 
-import dev.converge.entity.internal.json.Numbers;
-
-import dev.converge.crdt.internal.InternalApi;
-
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -22,6 +18,8 @@ import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.converge.crdt.internal.InternalApi;
+import dev.converge.entity.internal.json.Numbers;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -198,7 +196,7 @@ public final class Json {
 
   /** Writes as {@link #show} does. */
   @InternalApi
-public static JsonGenerator showing(ByteArrayOutputStream bytes) {
+  public static JsonGenerator showing(ByteArrayOutputStream bytes) {
     try {
       return Numbers.showing(MAPPER.createGenerator(bytes))
           .enable(JsonGenerator.Feature.COMBINE_UNICODE_SURROGATES_IN_UTF8);
@@ -209,7 +207,7 @@ public static JsonGenerator showing(ByteArrayOutputStream bytes) {
 
   /** Writes {@code node} as a part of more. */
   @InternalApi
-public static void write(JsonNode node, JsonGenerator to) throws IOException {
+  public static void write(JsonNode node, JsonGenerator to) throws IOException {
     if (node.isTextual()) {
       to.writeString(node.textValue()); // as most are, and it takes no serializer
     } else {

@@ -1,16 +1,15 @@
 package dev.converge.entity.internal;
 
-import dev.converge.pekko.CommandRefusedException;
-import dev.converge.pekko.Effect;
-import dev.converge.pekko.EntityDamagedException;
-import dev.converge.pekko.EntityType;
-import dev.converge.pekko.ReplicatedEntity;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.entity.internal.NamedReaction.ReactionCall;
+import dev.converge.pekko.CommandRefusedException;
+import dev.converge.pekko.Effect;
+import dev.converge.pekko.EntityDamagedException;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ReplicatedEntity;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;

@@ -1,14 +1,5 @@
 package dev.converge.entity.internal;
 
-import dev.converge.pekko.Effect;
-import dev.converge.pekko.EntityTestKit;
-import dev.converge.pekko.EntityType;
-import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.Reaction;
-import dev.converge.pekko.ReactionContext;
-import dev.converge.pekko.ReactionTestKit;
-import dev.converge.pekko.ReplicatedEntity;
-
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,6 +10,14 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.testkit.ReplicatedEntityTestKit;
 import dev.converge.entity.internal.NamedReaction.ReactionCall;
+import dev.converge.pekko.Effect;
+import dev.converge.pekko.EntityTestKit;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.Reaction;
+import dev.converge.pekko.ReactionContext;
+import dev.converge.pekko.ReactionTestKit;
+import dev.converge.pekko.ReplicatedEntity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,11 @@
 package dev.converge.node.entity;
 
+import static dev.converge.node.entity.JsonRig.json;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import dev.converge.crdt.sequence.Text;
 import dev.converge.entity.internal.builtin.Document;
 import dev.converge.entity.internal.builtin.DocumentPolicy;
 import dev.converge.entity.internal.builtin.ListType;
@@ -7,13 +13,6 @@ import dev.converge.entity.internal.builtin.SequenceCommand;
 import dev.converge.entity.internal.builtin.SequenceDelta;
 import dev.converge.entity.internal.builtin.TextType;
 import dev.converge.entity.internal.builtin.ValueType;
-
-import static dev.converge.node.entity.JsonRig.json;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
-import dev.converge.crdt.sequence.Text;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityTestKit;
@@ -96,9 +95,8 @@ class CrdtEntitiesTest {
             "unknown elements",
             "{'command':'merge','deletions':{'a:1':1}}",
             "unknown elements")
-        .forEach(
-            (command, reason) ->
-                assertThatThrownBy(() -> a.run(1, command)).hasMessageContaining(reason));
+        .forEach((command, reason) ->
+            assertThatThrownBy(() -> a.run(1, command)).hasMessageContaining(reason));
   }
 
   @Test

@@ -1,9 +1,5 @@
 package dev.converge.node.entity;
 
-import dev.converge.entity.internal.builtin.Document;
-import dev.converge.entity.internal.builtin.DocumentEvent;
-import dev.converge.entity.internal.builtin.DocumentPolicy;
-
 import static dev.converge.entity.internal.builtin.DocumentPolicy.OnCreateCreate.MERGE;
 import static dev.converge.entity.internal.builtin.DocumentPolicy.OnDeleteUpdate.DELETE_WINS;
 import static dev.converge.entity.internal.builtin.DocumentPolicy.Resolver.MANUAL;
@@ -12,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.converge.entity.internal.builtin.Document;
+import dev.converge.entity.internal.builtin.DocumentEvent;
+import dev.converge.entity.internal.builtin.DocumentPolicy;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.EventCodec;
 import java.math.BigInteger;
@@ -287,12 +286,11 @@ class DecisionsTest {
   void escapes_count_towards_the_size_of_a_document() {
     int room = Document.MAX_CHARACTERS - "a\"\"".length();
     Map.of("x", 1, "é", 1, "\"", 2, "\\", 2, "\n", 2, "\u0001", 6)
-        .forEach(
-            (character, written) -> {
-              String longest = character.repeat(room / written);
-              assertThat(x.run(1, patch("a", longest))).isTrue();
-              assertThatThrownBy(() -> x.run(2, patch("a", longest + character)))
-                  .hasMessageContaining("limited to 1048576 characters");
-            });
+        .forEach((character, written) -> {
+          String longest = character.repeat(room / written);
+          assertThat(x.run(1, patch("a", longest))).isTrue();
+          assertThatThrownBy(() -> x.run(2, patch("a", longest + character)))
+              .hasMessageContaining("limited to 1048576 characters");
+        });
   }
 }

@@ -1,13 +1,12 @@
 package dev.converge.node.entity;
 
-import dev.converge.entity.internal.builtin.Document;
-import dev.converge.entity.internal.builtin.DocumentEvent;
-
 import static dev.converge.node.entity.JsonRig.documents;
 import static dev.converge.node.entity.JsonRig.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.converge.entity.internal.builtin.Document;
+import dev.converge.entity.internal.builtin.DocumentEvent;
 import dev.converge.entity.internal.builtin.DocumentPolicy.Resolver;
 import dev.converge.node.json.BadInputException;
 import java.util.List;
@@ -114,10 +113,9 @@ class DocumentEditsTest {
             "unknown field [value]",
             "{'command':'edit','edits':[]}",
             "1 to 10000")
-        .forEach(
-            (command, reason) ->
-                assertThatThrownBy(() -> office.run(1, command))
-                    .isInstanceOf(BadInputException.class)
-                    .hasMessageContaining(reason));
+        .forEach((command, reason) ->
+            assertThatThrownBy(() -> office.run(1, command))
+                .isInstanceOf(BadInputException.class)
+                .hasMessageContaining(reason));
   }
 }

@@ -1,9 +1,5 @@
 package dev.converge.node.entity;
 
-import dev.converge.entity.internal.builtin.Document;
-import dev.converge.entity.internal.builtin.DocumentEvent;
-import dev.converge.entity.internal.builtin.DocumentPolicy;
-
 import static dev.converge.entity.internal.builtin.DocumentPolicy.OnCreateCreate.FIRST_WINS;
 import static dev.converge.entity.internal.builtin.DocumentPolicy.OnCreateCreate.MERGE;
 import static dev.converge.entity.internal.builtin.DocumentPolicy.OnDeleteUpdate.DELETE_WINS;
@@ -17,6 +13,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.converge.crdt.clock.CausalContext;
+import dev.converge.entity.internal.builtin.Document;
+import dev.converge.entity.internal.builtin.DocumentEvent;
+import dev.converge.entity.internal.builtin.DocumentPolicy;
 import dev.converge.pekko.EventCodec;
 import java.util.List;
 import java.util.Map;

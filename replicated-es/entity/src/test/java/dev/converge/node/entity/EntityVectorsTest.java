@@ -1,17 +1,16 @@
 package dev.converge.node.entity;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.entity.internal.builtin.CounterType;
 import dev.converge.entity.internal.builtin.DocumentPolicy;
 import dev.converge.entity.internal.builtin.ListType;
 import dev.converge.entity.internal.builtin.PathEdits;
 import dev.converge.entity.internal.builtin.TextType;
 import dev.converge.entity.internal.builtin.ValueType;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import java.io.IOException;
@@ -45,9 +44,8 @@ class EntityVectorsTest {
   private static List<DynamicTest> vectors(String file, Consumer<JsonNode> run) throws IOException {
     return Json.read(Files.readAllBytes(Path.of("../../edge/vectors", file)))
         .valueStream()
-        .map(
-            vector ->
-                DynamicTest.dynamicTest(vector.get("name").asText(), () -> run.accept(vector)))
+        .map(vector ->
+            DynamicTest.dynamicTest(vector.get("name").asText(), () -> run.accept(vector)))
         .toList();
   }
 

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.engine.fold.EventContext;
+import dev.converge.entity.internal.json.Form;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
-import dev.converge.entity.internal.json.Form;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;

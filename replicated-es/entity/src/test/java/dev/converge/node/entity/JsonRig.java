@@ -1,11 +1,10 @@
 package dev.converge.node.entity;
 
-import dev.converge.entity.internal.builtin.DocumentPolicy;
-import dev.converge.entity.internal.builtin.DocumentType;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.entity.internal.builtin.DocumentPolicy;
+import dev.converge.entity.internal.builtin.DocumentType;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.Effect;

@@ -16,9 +16,9 @@ import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.testkit.EntityLaws;
+import dev.converge.entity.internal.json.Form;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
-import dev.converge.entity.internal.json.Form;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityTestKit;
@@ -348,9 +348,8 @@ class PlainRecordsTest {
   @Test
   void resolversOfSubtypesKeepTheLaws() {
     EntityLaws.of(new Hall().model())
-        .events(
-            random ->
-                random.nextBoolean() ? new Booked("A", 1 + random.nextInt(3)) : new Cleaned("A"))
+        .events(random ->
+            random.nextBoolean() ? new Booked("A", 1 + random.nextInt(3)) : new Cleaned("A"))
         .check();
   }
 }

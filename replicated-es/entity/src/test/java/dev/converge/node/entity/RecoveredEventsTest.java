@@ -1,11 +1,10 @@
 package dev.converge.node.entity;
 
-import dev.converge.entity.internal.builtin.DocumentType;
-import dev.converge.entity.internal.builtin.ValueType;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.entity.internal.builtin.DocumentPolicy.Resolver;
+import dev.converge.entity.internal.builtin.DocumentType;
+import dev.converge.entity.internal.builtin.ValueType;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

@@ -129,10 +129,9 @@ public final class Rig<C, E, S> {
   /** Returns the decisions in the order of the fold: the kind, and the reason if there is one. */
   List<String> decisions() {
     return replica.history(0, 1_000).events().stream()
-        .map(
-            folded ->
-                folded.decision().getClass().getSimpleName()
-                    + folded.decision().why().map(why -> ": " + why).orElse(""))
+        .map(folded ->
+            folded.decision().getClass().getSimpleName()
+                + folded.decision().why().map(why -> ": " + why).orElse(""))
         .toList();
   }
 

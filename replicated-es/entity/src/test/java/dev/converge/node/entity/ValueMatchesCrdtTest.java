@@ -1,9 +1,5 @@
 package dev.converge.node.entity;
 
-import dev.converge.entity.internal.builtin.Value;
-import dev.converge.entity.internal.builtin.ValueOperation;
-import dev.converge.entity.internal.builtin.ValueType;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -19,6 +15,9 @@ import dev.converge.crdt.RWSet;
 import dev.converge.crdt.algebra.Crdt;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.entity.internal.builtin.Value;
+import dev.converge.entity.internal.builtin.ValueOperation;
+import dev.converge.entity.internal.builtin.ValueType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -56,11 +56,9 @@ class JavaValuesTest {
             "an unpaired surrogate",
             new Object(),
             "java.lang.Object cannot be converted to JSON")
-        .forEach(
-            (value, why) ->
-                assertThatIllegalArgumentException()
-                    .isThrownBy(
-                        () -> Json.validTree(Map.of("lines", List.of(1, Map.of("v", value)))))
-                    .withMessageContainingAll("'lines.1.v'", why));
+        .forEach((value, why) ->
+            assertThatIllegalArgumentException()
+                .isThrownBy(() -> Json.validTree(Map.of("lines", List.of(1, Map.of("v", value)))))
+                .withMessageContainingAll("'lines.1.v'", why));
   }
 }

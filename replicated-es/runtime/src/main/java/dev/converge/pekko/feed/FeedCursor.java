@@ -1,12 +1,10 @@
 package dev.converge.pekko.feed;
 
-import dev.converge.replica.feed.rows.AcceptedHoles;
-
-import dev.converge.crdt.internal.InternalApi;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.crdt.internal.InternalApi;
+import dev.converge.replica.feed.rows.AcceptedHoles;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
@@ -36,7 +34,7 @@ public record FeedCursor(@Nullable FeedPlace last, VersionVector whole) {
   private static final String FORM = "1";
 
   @InternalApi
-public boolean isBefore(FeedPlace place) {
+  public boolean isBefore(FeedPlace place) {
     return last == null || last.compareTo(place) < 0;
   }
 

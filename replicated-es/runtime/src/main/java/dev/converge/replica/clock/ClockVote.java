@@ -127,17 +127,14 @@ public record ClockVote(
       side.values().stream()
           .map(Math::abs)
           .min(Long::compare)
-          .ifPresent(
-              skew ->
-                  sides.add(
-                      "%s %s the clock%s of %s"
-                          .formatted(
-                              describe(skew),
-                              isFast ? "ahead of" : "behind",
-                              side.size() > 1 ? "s" : "",
-                              side.keySet().stream()
-                                  .map(names)
-                                  .collect(Collectors.joining(", ")))));
+          .ifPresent(skew ->
+              sides.add(
+                  "%s %s the clock%s of %s"
+                      .formatted(
+                          describe(skew),
+                          isFast ? "ahead of" : "behind",
+                          side.size() > 1 ? "s" : "",
+                          side.keySet().stream().map(names).collect(Collectors.joining(", ")))));
     }
     return "its clock is "
         + String.join(" and ", sides)

@@ -1,6 +1,4 @@
-/**
- * A replica's hybrid clock, and the limits that protect it from wrong clocks.
- */
+/** A replica's hybrid clock, and the limits that protect it from wrong clocks. */
 @NullMarked
 package dev.converge.replica.clock;
 

@@ -103,13 +103,11 @@ public final class AddressExchange implements AutoCloseable {
         .ask(peer, TOPIC, new byte[0], PAUSE.multipliedBy(PATIENCE))
         .thenAccept(
             answer -> new String(answer, StandardCharsets.UTF_8).lines().forEach(this::take))
-        .whenComplete(
-            (_, error) -> {
-              if (error != null) {
-                LOG.debug(
-                    "cannot get peer connection addresses from {}: {}", peer, error.toString());
-              }
-            });
+        .whenComplete((_, error) -> {
+          if (error != null) {
+            LOG.debug("cannot get peer connection addresses from {}: {}", peer, error.toString());
+          }
+        });
   }
 
   /** Takes a name and an address, of which only peers matter that are missing. */

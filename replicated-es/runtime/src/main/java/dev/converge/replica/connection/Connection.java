@@ -1,9 +1,9 @@
 package dev.converge.replica.connection;
 
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.connection.Frame.Kind;
 import dev.converge.replica.peer.LinkLoad;
 import dev.converge.replica.peer.Traffic;
-import dev.converge.entity.internal.types.WireException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;

@@ -2,9 +2,9 @@ package dev.converge.replica.connection;
 
 import dev.converge.replica.connection.Connection.Message;
 import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.Region;
 import dev.converge.replica.remote.Region.Delivery;
-import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.Service;
 import dev.converge.replica.remote.Wire;
 import java.time.Duration;
@@ -76,13 +76,12 @@ final class Forwarder {
     }
     SERVICE
         .call(region, partition, new Forwarded(peer, address, message))
-        .whenComplete(
-            (_, error) -> {
-              release(partition, size);
-              if (error != null) {
-                LOG.debug("dropping a message from {}: {}", peer, error.toString());
-              }
-            });
+        .whenComplete((_, error) -> {
+          release(partition, size);
+          if (error != null) {
+            LOG.debug("dropping a message from {}: {}", peer, error.toString());
+          }
+        });
   }
 
   /** Lets one message exceed the limits, or the largest could never pass. */

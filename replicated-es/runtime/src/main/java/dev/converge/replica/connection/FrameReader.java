@@ -1,7 +1,7 @@
 package dev.converge.replica.connection;
 
-import dev.converge.replica.connection.Frame.Kind;
 import dev.converge.entity.internal.types.WireException;
+import dev.converge.replica.connection.Frame.Kind;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

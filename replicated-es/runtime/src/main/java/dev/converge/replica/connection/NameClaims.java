@@ -95,20 +95,15 @@ final class NameClaims {
   synchronized List<String> duplicates(long now) {
     expire(now);
     List<String> all = new ArrayList<>();
-    names.forEach(
-        (node, name) ->
-            name.refused.values().stream()
-                .filter(it -> it.isDuplicate() && name.connections > 0)
-                .map(
-                    it ->
-                        ("two processes have the node name "
-                                + node
-                                + ": the one at "
-                                + name.address)
-                            + (" is connected, and the one at " + it.address() + " is refused.")
-                            + " Stop the second, or give it an unused name and an empty data"
-                            + " directory")
-                .forEach(all::add));
+    names.forEach((node, name) ->
+        name.refused.values().stream()
+            .filter(it -> it.isDuplicate() && name.connections > 0)
+            .map(it ->
+                ("two processes have the node name " + node + ": the one at " + name.address)
+                    + (" is connected, and the one at " + it.address() + " is refused.")
+                    + " Stop the second, or give it an unused name and an empty data"
+                    + " directory")
+            .forEach(all::add));
     return all;
   }
 

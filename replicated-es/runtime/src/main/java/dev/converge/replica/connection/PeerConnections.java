@@ -252,11 +252,10 @@ public final class PeerConnections implements AutoCloseable {
    */
   public List<String> hosts() {
     List<String> lines = new ArrayList<>();
-    peers.forEach(
-        (name, peer) ->
-            peer.connectedAddress()
-                .flatMap(at -> peer.connectedHost().map(ip -> at + " " + ip.getHostAddress()))
-                .ifPresent(where -> lines.add(name + " " + where)));
+    peers.forEach((name, peer) ->
+        peer.connectedAddress()
+            .flatMap(at -> peer.connectedHost().map(ip -> at + " " + ip.getHostAddress()))
+            .ifPresent(where -> lines.add(name + " " + where)));
     return lines;
   }
 

@@ -41,15 +41,14 @@ final class RemoteRegion implements Remote {
   public synchronized void tick() {
     Set<String> wanted = wantedAddresses();
     wanted.forEach(this::dialer);
-    dialers.forEach(
-        (address, dialer) -> {
-          if (wanted.contains(address)) {
-            dialer.tick();
-          } else if (!dialer.isUp()) {
-            dialers.remove(address);
-            dialer.close(name + " no longer listens at " + address);
-          }
-        });
+    dialers.forEach((address, dialer) -> {
+      if (wanted.contains(address)) {
+        dialer.tick();
+      } else if (!dialer.isUp()) {
+        dialers.remove(address);
+        dialer.close(name + " no longer listens at " + address);
+      }
+    });
   }
 
   private Set<String> wantedAddresses() {

@@ -70,12 +70,11 @@ final class Routes {
   IntPredicate disconnected(String worker) {
     connected.remove(worker);
     Set<Integer> direct = new HashSet<>();
-    routes.forEach(
-        (partition, route) -> {
-          if (route.host != null && connected.contains(route.host)) {
-            direct.add(partition);
-          }
-        });
+    routes.forEach((partition, route) -> {
+      if (route.host != null && connected.contains(route.host)) {
+        direct.add(partition);
+      }
+    });
     return partition -> !direct.contains(partition);
   }
 

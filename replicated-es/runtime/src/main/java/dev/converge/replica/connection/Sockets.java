@@ -121,35 +121,32 @@ final class Sockets {
                         pipeline(
                             () -> handler, tls -> tls.client(to.getHostString(), to.getPort())))
                     .connect(new InetSocketAddress(host, to.getPort()), from)
-                    .addListener(
-                        connected -> {
-                          if (!connected.isSuccess()) {
-                            handler.failed(connected.cause());
-                          }
-                        }),
+                    .addListener(connected -> {
+                      if (!connected.isSuccess()) {
+                        handler.failed(connected.cause());
+                      }
+                    }),
             thread)
-        .exceptionally(
-            error -> {
-              handler.failed(Failures.cause(error));
-              return null;
-            });
+        .exceptionally(error -> {
+          handler.failed(Failures.cause(error));
+          return null;
+        });
   }
 
   /** Uses Pekko's resolver and its settings. Netty's would block the thread's other sockets. */
   private CompletionStage<InetAddress> resolve(String host) {
     return ScalaStages.plain(
             Patterns.ask(Dns.get(system).manager(), DnsProtocol.resolve(host), settings.silence()))
-        .handle(
-            (answer, _) -> {
-              try {
-                if (answer instanceof DnsProtocol.Resolved found && found.records().nonEmpty()) {
-                  return found.address();
-                }
-                throw new UnknownHostException("cannot resolve the host name '" + host + "'");
-              } catch (UnknownHostException e) {
-                throw new CompletionException(e);
-              }
-            });
+        .handle((answer, _) -> {
+          try {
+            if (answer instanceof DnsProtocol.Resolved found && found.records().nonEmpty()) {
+              return found.address();
+            }
+            throw new UnknownHostException("cannot resolve the host name '" + host + "'");
+          } catch (UnknownHostException e) {
+            throw new CompletionException(e);
+          }
+        });
   }
 
   /**

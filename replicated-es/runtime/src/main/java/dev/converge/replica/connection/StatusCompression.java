@@ -1,7 +1,7 @@
 package dev.converge.replica.connection;
 
-import dev.converge.replica.peer.Traffic;
 import dev.converge.entity.internal.types.WireException;
+import dev.converge.replica.peer.Traffic;
 import java.util.Arrays;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;

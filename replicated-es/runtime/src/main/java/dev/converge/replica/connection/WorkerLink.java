@@ -65,13 +65,12 @@ final class WorkerLink {
 
   void start() {
     region.publish(FACT, () -> local.isListening() ? local.address() : "");
-    forwarder.serve(
-        (peer, address, message) -> {
-          // Never forwarded again, so that no message can circle while its partition moves.
-          if (!local.isCut(peer) && deliver.test(message)) {
-            heard(peer, address, message);
-          }
-        });
+    forwarder.serve((peer, address, message) -> {
+      // Never forwarded again, so that no message can circle while its partition moves.
+      if (!local.isCut(peer) && deliver.test(message)) {
+        heard(peer, address, message);
+      }
+    });
   }
 
   LocalEnd local() {

@@ -1,22 +1,21 @@
 package dev.converge.replica.entity;
 
-import dev.converge.replica.linearizable.QueuedCommand;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.membership.ReplicaSet;
 import dev.converge.entity.internal.ActorClasses;
+import dev.converge.entity.internal.StorableTypes;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.entity.internal.StorableTypes;
 import dev.converge.replica.entity.ActorLink.Request;
 import dev.converge.replica.entity.command.Restoration;
 import dev.converge.replica.entity.command.WaitingLimit;
 import dev.converge.replica.entity.memory.EntityKind;
+import dev.converge.replica.linearizable.QueuedCommand;
 import dev.converge.replica.memory.MemoryBudget.Share;
 import dev.converge.replica.partition.PartitionId;
-import dev.converge.entity.internal.types.Keys;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -323,14 +322,13 @@ final class ActorDirectory {
         await(update);
       }
       NewEvents.read(runtime, key, after)
-          .whenComplete(
-              (read, error) -> {
-                if (error == null) {
-                  update.complete(read);
-                } else {
-                  update.completeExceptionally(error);
-                }
-              });
+          .whenComplete((read, error) -> {
+            if (error == null) {
+              update.complete(read);
+            } else {
+              update.completeExceptionally(error);
+            }
+          });
       return update;
     }
 

@@ -1,5 +1,6 @@
 package dev.converge.replica.entity;
 
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.replica.entity.command.BatchCommand;
 import dev.converge.replica.entity.command.BatchDecider;
@@ -8,7 +9,6 @@ import dev.converge.replica.entity.memory.RefoldNeededException;
 import dev.converge.replica.journal.ErasedException;
 import dev.converge.replica.journal.FencedException;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.EventRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -258,13 +258,12 @@ final class BatchCoordinator {
     }
     Failures.attempt(
             () -> events.isEmpty() ? CompletableFuture.allOf() : runtime.log().write(events))
-        .whenComplete(
-            (_, error) -> {
-              minting.run();
-              Throwable cause = error == null ? null : Failures.cause(error);
-              spans.forEach(span -> span.accept(cause));
-              stored(all, cause);
-            });
+        .whenComplete((_, error) -> {
+          minting.run();
+          Throwable cause = error == null ? null : Failures.cause(error);
+          spans.forEach(span -> span.accept(cause));
+          stored(all, cause);
+        });
   }
 
   private void stored(List<HeldEntity<?, ?, ?>> all, @Nullable Throwable error) {

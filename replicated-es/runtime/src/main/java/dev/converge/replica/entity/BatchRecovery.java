@@ -2,13 +2,13 @@ package dev.converge.replica.entity;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.internal.fold.UserCode;
+import dev.converge.entity.internal.ExampleEntity;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.escrow.Escrow;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
-import dev.converge.entity.internal.ExampleEntity;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.replica.replication.LostWrite;
-import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.wire.Erased;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -60,16 +60,15 @@ public final class BatchRecovery {
               .toCompletableFuture());
     }
     return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
-        .handle(
-            (_, _) -> {
-              if (coordinator.failedPart() != BatchCoordinator.NONE) {
-                responses.get(coordinator.failedPart()).join(); // throws the cause
-              }
-              Map<String, List<Dot>> written = new HashMap<>();
-              for (int i = 0; i < parts.size(); i++) {
-                written.put(parts.get(i).key(), responses.get(i).join().written());
-              }
-              return written;
-            });
+        .handle((_, _) -> {
+          if (coordinator.failedPart() != BatchCoordinator.NONE) {
+            responses.get(coordinator.failedPart()).join(); // throws the cause
+          }
+          Map<String, List<Dot>> written = new HashMap<>();
+          for (int i = 0; i < parts.size(); i++) {
+            written.put(parts.get(i).key(), responses.get(i).join().written());
+          }
+          return written;
+        });
   }
 }

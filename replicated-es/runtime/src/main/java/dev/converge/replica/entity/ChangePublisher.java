@@ -2,10 +2,10 @@ package dev.converge.replica.entity;
 
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.internal.fold.UserCode;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.replica.entity.command.LiveEntity;
-import dev.converge.entity.internal.types.Keys;
 import java.util.concurrent.CompletableFuture;
 
 /** Notification of an entity's subscribers and of callers waiting for a condition. */

@@ -1,5 +1,6 @@
 package dev.converge.replica.entity;
 
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.replica.entity.command.LiveEntity;
@@ -11,7 +12,6 @@ import dev.converge.replica.entity.storage.FastPath;
 import dev.converge.replica.entity.storage.SettledState;
 import dev.converge.replica.journal.history.HistoryMark;
 import dev.converge.replica.replication.ReplicaState.Frontier;
-import dev.converge.entity.internal.types.Keys;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -73,19 +73,18 @@ public final class ColdReads {
       return;
     }
     Executor executor = runtime.log().mayHave(key) ? runtime.blocking() : runtime.executor();
-    executor.execute(
-        () -> {
-          if (query.response().isDone()) {
-            return;
-          }
-          A response = attempt(type, key, direct);
-          if (response == null || needsActor(key)) {
-            runtime.give(key, query);
-          } else {
-            // The caller's continuation must not occupy a thread that loads need.
-            runtime.executor().execute(() -> query.response().complete(response));
-          }
-        });
+    executor.execute(() -> {
+      if (query.response().isDone()) {
+        return;
+      }
+      A response = attempt(type, key, direct);
+      if (response == null || needsActor(key)) {
+        runtime.give(key, query);
+      } else {
+        // The caller's continuation must not occupy a thread that loads need.
+        runtime.executor().execute(() -> query.response().complete(response));
+      }
+    });
   }
 
   private <C, E, S, A> @Nullable A attempt(

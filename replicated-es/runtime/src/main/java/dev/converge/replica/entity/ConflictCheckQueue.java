@@ -61,12 +61,11 @@ final class ConflictCheckQueue {
 
   /** Returns the entities to check now; report each outcome to {@link #ended}. */
   List<String> next(long tick) {
-    failed.forEach(
-        (key, last) -> {
-          if (last.again() <= tick && !inProgress.contains(key)) {
-            waiting.add(key);
-          }
-        });
+    failed.forEach((key, last) -> {
+      if (last.again() <= tick && !inProgress.contains(key)) {
+        waiting.add(key);
+      }
+    });
     List<String> next = new ArrayList<>();
     Iterator<String> keys = waiting.iterator();
     while (keys.hasNext() && inProgress.size() < AT_ONCE) {

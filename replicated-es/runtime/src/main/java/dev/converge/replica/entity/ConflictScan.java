@@ -2,10 +2,10 @@ package dev.converge.replica.entity;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.EntityType;
-import dev.converge.replica.journal.DamagedRowException;
 import dev.converge.entity.internal.types.Keys;
 import dev.converge.entity.internal.types.WireException;
+import dev.converge.pekko.EntityType;
+import dev.converge.replica.journal.DamagedRowException;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package dev.converge.replica.entity;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.Keys;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.pekko.EntityType;
 import dev.converge.replica.entity.command.LiveEntity;
 import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.journal.RemovedTail;
 import dev.converge.replica.logging.Loggers;
-import dev.converge.entity.internal.types.Keys;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.CborRecords;
 import dev.converge.replica.wire.LogRow;
 import java.util.ArrayList;
@@ -161,15 +161,14 @@ final class ConflictWatch {
       busy = true;
     }
     CompletableFuture.runAsync(this::work, runtime.blocking())
-        .whenComplete(
-            (_, error) -> {
-              if (error != null) {
-                LOG.info("the conflict scan failed and will be retried: {}", error.getMessage());
-              }
-              synchronized (this) {
-                busy = false;
-              }
-            });
+        .whenComplete((_, error) -> {
+          if (error != null) {
+            LOG.info("the conflict scan failed and will be retried: {}", error.getMessage());
+          }
+          synchronized (this) {
+            busy = false;
+          }
+        });
   }
 
   private void catchUp() {
@@ -218,17 +217,16 @@ final class ConflictWatch {
     } else {
       isComplete.complete(true);
     }
-    return isComplete.whenComplete(
-        (result, error) -> {
-          boolean isOver = (error == null && result) || runtime.isErased(key);
-          if (!isOver) {
-            LOG.debug("the conflict scan of {} failed and will be retried", key, error);
-          }
-          scan.ended(key, isOver, ticks());
-          synchronized (this) {
-            changed = true;
-          }
-        });
+    return isComplete.whenComplete((result, error) -> {
+      boolean isOver = (error == null && result) || runtime.isErased(key);
+      if (!isOver) {
+        LOG.debug("the conflict scan of {} failed and will be retried", key, error);
+      }
+      scan.ended(key, isOver, ticks());
+      synchronized (this) {
+        changed = true;
+      }
+    });
   }
 
   private @Nullable Boolean withoutActor(ColdReads.Entity<?, ?, ?> cold) {
@@ -272,13 +270,12 @@ final class ConflictWatch {
     runtime
         .log()
         .putState(STATE, CborRecords.write(stored))
-        .whenComplete(
-            (_, error) -> {
-              synchronized (this) {
-                changed |= error != null;
-                saved = error == null ? progress.scanned() : saved;
-              }
-            });
+        .whenComplete((_, error) -> {
+          synchronized (this) {
+            changed |= error != null;
+            saved = error == null ? progress.scanned() : saved;
+          }
+        });
   }
 
   /**

@@ -1,8 +1,8 @@
 package dev.converge.replica.entity;
 
+import dev.converge.replica.clock.HybridClock;
 import dev.converge.replica.journal.DamagedRowException;
 import dev.converge.replica.journal.ReplicaLog;
-import dev.converge.replica.clock.HybridClock;
 import dev.converge.replica.replication.PeerRequests;
 import dev.converge.replica.replication.ReplicaState;
 import dev.converge.replica.snapshot.CheckpointStore;

@@ -2,15 +2,15 @@ package dev.converge.replica.entity;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.entity.internal.value.HandlerChecks;
 import dev.converge.pekko.EntityType;
+import dev.converge.replica.clock.HybridClock;
 import dev.converge.replica.entity.storage.OptionalSteps;
 import dev.converge.replica.journal.ReplicaLog;
-import dev.converge.replica.clock.HybridClock;
 import dev.converge.replica.replication.ReplicaState.Frontier;
 import dev.converge.replica.snapshot.CheckpointStore;
 import dev.converge.replica.trace.WriteTraces;
-import dev.converge.entity.internal.types.EventRecord;
-import dev.converge.entity.internal.value.HandlerChecks;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

@@ -2,6 +2,7 @@ package dev.converge.replica.entity;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.event.OriginId;
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.replica.entity.command.CommandRequest;
@@ -10,7 +11,6 @@ import dev.converge.replica.entity.command.LiveEntity;
 import dev.converge.replica.entity.command.WriteProgress;
 import dev.converge.replica.entity.memory.RefoldNeededException;
 import dev.converge.replica.entity.storage.JournalFold;
-import dev.converge.entity.internal.types.EventRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -2,6 +2,8 @@ package dev.converge.replica.entity;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.FoldException;
+import dev.converge.entity.internal.types.Keys;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
@@ -21,8 +23,6 @@ import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.replication.ReplicaState.Frontier;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.Erased;
 import dev.converge.replica.wire.LoggedEvent;
 import java.util.ArrayList;
@@ -359,12 +359,11 @@ final class EntityProcessor<C, E, S> implements Mailbox.Actor {
     handle.inbox.attended();
     Consumer<@Nullable Throwable> span = host.traces().commits(key, commit.followed());
     host.write(key, commit.events())
-        .whenComplete(
-            (_, error) -> {
-              Throwable cause = error == null ? null : Failures.cause(error);
-              span.accept(cause);
-              handle.tell(new EntityMsg.Stored(cause));
-            });
+        .whenComplete((_, error) -> {
+          Throwable cause = error == null ? null : Failures.cause(error);
+          span.accept(cause);
+          handle.tell(new EntityMsg.Stored(cause));
+        });
   }
 
   private void handOver(

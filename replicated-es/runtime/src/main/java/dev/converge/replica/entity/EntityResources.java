@@ -231,13 +231,12 @@ public final class EntityResources implements AutoCloseable {
   }
 
   private static Ticker ticker(ActorSystem<?> system, Duration interval) {
-    return new Ticker(
-        task -> {
-          Cancellable timer =
-              system
-                  .scheduler()
-                  .scheduleWithFixedDelay(interval, interval, task, system.executionContext());
-          return timer::cancel;
-        });
+    return new Ticker(task -> {
+      Cancellable timer =
+          system
+              .scheduler()
+              .scheduleWithFixedDelay(interval, interval, task, system.executionContext());
+      return timer::cancel;
+    });
   }
 }

@@ -64,11 +64,10 @@ public final class EntityRoute {
         new ResumingSubscription<>(partition, type, id, feed, reopeningLimit);
     subscriptions.add(subscription);
     feed.ended()
-        .whenComplete(
-            (_, _) -> {
-              subscriptions.remove(subscription);
-              subscription.detach();
-            });
+        .whenComplete((_, _) -> {
+          subscriptions.remove(subscription);
+          subscription.detach();
+        });
     feed.begin();
     start(subscription);
   }

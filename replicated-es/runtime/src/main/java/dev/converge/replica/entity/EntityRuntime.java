@@ -1,21 +1,21 @@
 package dev.converge.replica.entity;
 
-import dev.converge.replica.escrow.EscrowStatus;
-import dev.converge.replica.escrow.Escrows;
-import dev.converge.replica.linearizable.LinearizableOptions;
-import dev.converge.replica.linearizable.Sequencer;
-
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
+import dev.converge.entity.internal.EntityLifetime;
+import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.entity.internal.types.Keys;
+import dev.converge.entity.internal.types.WireException;
+import dev.converge.entity.internal.value.HandlerChecks;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
-import dev.converge.entity.internal.EntityLifetime;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.replica.clock.HybridClock;
 import dev.converge.replica.entity.command.EventRecovery;
 import dev.converge.replica.entity.command.WaitingLimit;
 import dev.converge.replica.entity.command.WriteProgress;
@@ -29,22 +29,21 @@ import dev.converge.replica.entity.storage.OldEvents;
 import dev.converge.replica.entity.storage.OptionalSnapshots;
 import dev.converge.replica.entity.storage.OptionalSteps;
 import dev.converge.replica.entity.storage.ReaderStates;
+import dev.converge.replica.escrow.EscrowStatus;
+import dev.converge.replica.escrow.Escrows;
 import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.journal.ReplicaLog;
+import dev.converge.replica.linearizable.LinearizableOptions;
+import dev.converge.replica.linearizable.Sequencer;
 import dev.converge.replica.memory.MemoryBudget;
 import dev.converge.replica.memory.MemoryBudget.Share;
 import dev.converge.replica.partition.PartitionId;
-import dev.converge.replica.clock.HybridClock;
 import dev.converge.replica.replication.LostWrite;
 import dev.converge.replica.replication.ReplicaState.Frontier;
 import dev.converge.replica.snapshot.CheckpointStore;
 import dev.converge.replica.threads.Backlog;
 import dev.converge.replica.threads.Scheduler;
 import dev.converge.replica.trace.WriteTraces;
-import dev.converge.entity.internal.types.EventRecord;
-import dev.converge.entity.internal.types.Keys;
-import dev.converge.entity.internal.types.WireException;
-import dev.converge.entity.internal.value.HandlerChecks;
 import dev.converge.replica.wire.Erased;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LogEntry;
@@ -199,12 +198,11 @@ public final class EntityRuntime implements EntityHost {
     shared.every(sweep.compareTo(SWEEP) < 0 ? sweep : SWEEP, this::sweep);
     EntityResources.View view = shared;
     this.stopped =
-        directory.terminated.whenComplete(
-            (_, _) -> {
-              sequencer.close();
-              actors.close();
-              view.close();
-            });
+        directory.terminated.whenComplete((_, _) -> {
+          sequencer.close();
+          actors.close();
+          view.close();
+        });
   }
 
   /** Sends a message to the registry; returns false if that has stopped and may have missed it. */
@@ -491,17 +489,16 @@ public final class EntityRuntime implements EntityHost {
     CompletableFuture<EntityAnswer<Object>> response = new CompletableFuture<>();
     floorEvents
         .of(type, lost.key(), shared.blocking)
-        .whenComplete(
-            (belowFloor, error) -> {
-              if (error != null) {
-                response.completeExceptionally(error);
-                return;
-              }
-              EventRecovery.Past past = new EventRecovery.Past(lost.seen(), belowFloor);
-              receiver.accept(
-                  new EntityMsg.Recover(
-                      lost.events(), lost.name(), past, response, new WriteProgress()));
-            });
+        .whenComplete((belowFloor, error) -> {
+          if (error != null) {
+            response.completeExceptionally(error);
+            return;
+          }
+          EventRecovery.Past past = new EventRecovery.Past(lost.seen(), belowFloor);
+          receiver.accept(
+              new EntityMsg.Recover(
+                  lost.events(), lost.name(), past, response, new WriteProgress()));
+        });
     return response.orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS);
   }
 

@@ -2,10 +2,10 @@ package dev.converge.replica.entity;
 
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.pekko.Erasure;
 import dev.converge.replica.journal.ErasedException;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.wire.Erased;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,17 +27,15 @@ final class ErasureRecovery {
     }
     return runtime
         .dots(key)
-        .thenCompose(
-            dots -> {
-              Dot dot = new Dot(runtime.self(), dots.get(runtime.self()) + 1);
-              EventRecord record =
-                  Erased.record(dot, runtime.clock().now(), CausalContext.of(dots), reason);
-              return runtime.log().write(key, List.of(record)).thenApply(_ -> dot);
-            })
-        .exceptionallyCompose(
-            error ->
-                Failures.cause(error) instanceof ErasedException
-                    ? CompletableFuture.completedFuture(former.dot())
-                    : CompletableFuture.failedFuture(error));
+        .thenCompose(dots -> {
+          Dot dot = new Dot(runtime.self(), dots.get(runtime.self()) + 1);
+          EventRecord record =
+              Erased.record(dot, runtime.clock().now(), CausalContext.of(dots), reason);
+          return runtime.log().write(key, List.of(record)).thenApply(_ -> dot);
+        })
+        .exceptionallyCompose(error ->
+            Failures.cause(error) instanceof ErasedException
+                ? CompletableFuture.completedFuture(former.dot())
+                : CompletableFuture.failedFuture(error));
   }
 }

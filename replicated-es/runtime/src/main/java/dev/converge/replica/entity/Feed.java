@@ -50,12 +50,11 @@ public final class Feed<S> implements Flow.Subscription {
 
   /** Tells the subscriber that it is subscribed. */
   public void begin() {
-    executor.execute(
-        () -> {
-          signal(to -> to.onSubscribe(this));
-          begun = true;
-          drain();
-        });
+    executor.execute(() -> {
+      signal(to -> to.onSubscribe(this));
+      begun = true;
+      drain();
+    });
   }
 
   /** Returns a future that completes when the subscriber cancels or the feed ends. */

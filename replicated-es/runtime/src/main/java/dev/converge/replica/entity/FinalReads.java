@@ -1,5 +1,6 @@
 package dev.converge.replica.entity;
 
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
@@ -9,7 +10,6 @@ import dev.converge.replica.entity.command.EntityResponses;
 import dev.converge.replica.entity.command.LiveEntity;
 import dev.converge.replica.threads.Failures;
 import dev.converge.replica.threads.Scheduler;
-import dev.converge.entity.internal.types.Keys;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,29 +39,27 @@ public final class FinalReads {
     AtomicReference<Throwable> obstacle = new AtomicReference<>();
     barrier(runtime, response, obstacle::set)
         .thenCompose(_ -> finalState(runtime, type, key, limit))
-        .whenComplete(
-            (answer, error) -> {
-              if (error == null) {
-                response.complete(answer);
-              } else {
-                response.completeExceptionally(error);
-              }
-            });
+        .whenComplete((answer, error) -> {
+          if (error == null) {
+            response.complete(answer);
+          } else {
+            response.completeExceptionally(error);
+          }
+        });
     return response
         .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionallyCompose(
-            error -> {
-              if (!(Failures.cause(error) instanceof TimeoutException)) {
-                return CompletableFuture.failedFuture(error);
-              }
-              Throwable last = obstacle.get();
-              String why =
-                  last == null || last.getMessage() == null ? "" : " (" + last.getMessage() + ")";
-              throw new EntityUnavailableException(
-                  "the linearizable read did not complete within %s ms; %s%s"
-                      .formatted(limit.toMillis(), NEEDS_ALL, why),
-                  error);
-            });
+        .exceptionallyCompose(error -> {
+          if (!(Failures.cause(error) instanceof TimeoutException)) {
+            return CompletableFuture.failedFuture(error);
+          }
+          Throwable last = obstacle.get();
+          String why =
+              last == null || last.getMessage() == null ? "" : " (" + last.getMessage() + ")";
+          throw new EntityUnavailableException(
+              "the linearizable read did not complete within %s ms; %s%s"
+                  .formatted(limit.toMillis(), NEEDS_ALL, why),
+              error);
+        });
   }
 
   /**
@@ -92,16 +90,15 @@ public final class FinalReads {
         .replicas()
         .allHold()
         .thenCompose(rows -> runtime.dispatchProgress().await(rows, ROWS_LIMIT))
-        .whenComplete(
-            (_, error) -> {
-              if (error == null) {
-                passed.complete(true);
-              } else {
-                obstacles.accept(Failures.cause(error));
-                Scheduler.on(runtime.executor())
-                    .later(RETRY, () -> round(runtime, caller, obstacles, passed));
-              }
-            });
+        .whenComplete((_, error) -> {
+          if (error == null) {
+            passed.complete(true);
+          } else {
+            obstacles.accept(Failures.cause(error));
+            Scheduler.on(runtime.executor())
+                .later(RETRY, () -> round(runtime, caller, obstacles, passed));
+          }
+        });
   }
 
   /**
@@ -112,12 +109,11 @@ public final class FinalReads {
   static CompletionStage<EntityAnswer<?>> finalState(
       EntityRuntime runtime, EntityType<?, ?, ?> type, String key, Duration limit) {
     return state(runtime, type, key, limit)
-        .exceptionallyCompose(
-            error ->
-                Failures.cause(error) instanceof EntityErasedException erased
-                    ? awaitFinal(runtime, key, erased, limit)
-                        .thenCompose(_ -> CompletableFuture.failedFuture(erased))
-                    : CompletableFuture.failedFuture(error));
+        .exceptionallyCompose(error ->
+            Failures.cause(error) instanceof EntityErasedException erased
+                ? awaitFinal(runtime, key, erased, limit)
+                    .thenCompose(_ -> CompletableFuture.failedFuture(erased))
+                : CompletableFuture.failedFuture(error));
   }
 
   /**
@@ -140,22 +136,17 @@ public final class FinalReads {
       EntityRuntime runtime, EntityType<?, ?, ?> type, String key, Duration limit) {
     CompletableFuture<EntityAnswer<?>> present = new CompletableFuture<>();
     runtime.coldReads().read(type, key, new EntityMsg.Query<>(FinalReads::present, present));
-    return present.thenCompose(
-        now ->
-            now.isFinal()
-                ? CompletableFuture.completedFuture(now)
-                : runtime
-                    .awaitFinal(now.time(), limit)
-                    .thenCompose(
-                        _ ->
-                            FinalReads.<EntityAnswer<?>>await(
-                                runtime,
-                                key,
-                                live ->
-                                    live.isFinal(now.time())
-                                        ? EntityResponses.finalPart(live)
-                                        : null,
-                                limit)));
+    return present.thenCompose(now ->
+        now.isFinal()
+            ? CompletableFuture.completedFuture(now)
+            : runtime
+                .awaitFinal(now.time(), limit)
+                .thenCompose(_ ->
+                    FinalReads.<EntityAnswer<?>>await(
+                        runtime,
+                        key,
+                        live -> live.isFinal(now.time()) ? EntityResponses.finalPart(live) : null,
+                        limit)));
   }
 
   private static EntityAnswer<?> present(LiveEntity<?, ?, ?> live) {

@@ -8,6 +8,7 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.internal.fold.IndexedFold;
+import dev.converge.entity.internal.value.Copies;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityRef.Outcome;
@@ -22,7 +23,6 @@ import dev.converge.replica.entity.storage.HistoryFold.Position;
 import dev.converge.replica.entity.storage.PastEvent;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.value.Copies;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,10 +82,9 @@ public final class FinalWrite<C, E, S> {
         .whenComplete((_, _) -> release.run())
         .thenCompose(this::ofCountedExecution)
         .thenApply(FinalWrite::outcomeOf)
-        .exceptionally(
-            error -> {
-              throw failure(Failures.cause(error));
-            });
+        .exceptionally(error -> {
+          throw failure(Failures.cause(error));
+        });
   }
 
   /**
@@ -100,11 +99,8 @@ public final class FinalWrite<C, E, S> {
     Dot counted = Objects.requireNonNullElse(first.duplicateOf(), first.dot());
     return ask(live -> live.memory().replica().fold().events(id.request()))
         .thenApply(dots -> dots.contains(counted) ? dots : List.of(counted))
-        .thenCompose(
-            dots ->
-                dots.equals(written.written())
-                    ? CompletableFuture.completedFuture(found)
-                    : read(dots));
+        .thenCompose(dots ->
+            dots.equals(written.written()) ? CompletableFuture.completedFuture(found) : read(dots));
   }
 
   /** Waits until consecutive events of one replica are final, and reads all of them. */
@@ -112,17 +108,15 @@ public final class FinalWrite<C, E, S> {
     Dot last = dots.getLast();
     VersionVector version = VersionVector.empty().with(last.replica(), last.sequence());
     return ask(live -> live.memory().finalFrom(version))
-        .thenCompose(
-            time ->
-                runtime
-                    .awaitFinal(time, left())
-                    .thenCompose(_ -> ask(live -> inMemory(live, dots, time))))
-        .thenCompose(
-            found ->
-                found.events().size() == dots.size()
-                    ? CompletableFuture.completedFuture(found)
-                    : CompletableFuture.supplyAsync(
-                        () -> withReleased(found, dots), runtime.blocking()));
+        .thenCompose(time ->
+            runtime
+                .awaitFinal(time, left())
+                .thenCompose(_ -> ask(live -> inMemory(live, dots, time))))
+        .thenCompose(found ->
+            found.events().size() == dots.size()
+                ? CompletableFuture.completedFuture(found)
+                : CompletableFuture.supplyAsync(
+                    () -> withReleased(found, dots), runtime.blocking()));
   }
 
   /** An entity lags behind its replica's final time while it has events that it cannot fold. */
@@ -215,7 +209,8 @@ public final class FinalWrite<C, E, S> {
     return new Outcome<>(with(after, true, lost), found.events());
   }
 
-  public static <S> EntityAnswer<S> with(EntityAnswer<S> it, boolean isFinal, @Nullable String lost) {
+  public static <S> EntityAnswer<S> with(
+      EntityAnswer<S> it, boolean isFinal, @Nullable String lost) {
     return new EntityAnswer<>(
         it.id(),
         it.state(),

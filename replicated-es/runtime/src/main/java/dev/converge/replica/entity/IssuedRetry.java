@@ -45,15 +45,14 @@ record IssuedRetry(
         .awaitFinal(issued.time(), limit)
         .thenCompose(_ -> ask(this::hasDots))
         .thenCompose(hasDots -> hasDots ? lookUp() : ask(this::absent))
-        .exceptionallyCompose(
-            error ->
-                CompletableFuture.failedFuture(
-                    Failures.cause(error) instanceof TimeoutException
-                        ? new EntityUnavailableException(
-                            "its first attempt did not become final within %s ms; %s"
-                                .formatted(limit.toMillis(), FinalReads.NEEDS_ALL),
-                            null)
-                        : error));
+        .exceptionallyCompose(error ->
+            CompletableFuture.failedFuture(
+                Failures.cause(error) instanceof TimeoutException
+                    ? new EntityUnavailableException(
+                        "its first attempt did not become final within %s ms; %s"
+                            .formatted(limit.toMillis(), FinalReads.NEEDS_ALL),
+                        null)
+                    : error));
   }
 
   private <A> CompletionStage<A> ask(Function<LiveEntity<?, ?, ?>, @Nullable A> query) {
@@ -69,16 +68,15 @@ record IssuedRetry(
   private CompletionStage<Optional<EntityAnswer<?>>> lookUp() {
     return new Outcomes(runtime)
         .of(type, key, List.of(issued.first()))
-        .thenCompose(
-            found -> {
-              Folded<?> first = found.outcomes().get(issued.first());
-              if (first == null) {
-                throw new EntityUnavailableException("its events are no longer stored", null);
-              }
-              return isOriginal(first)
-                  ? ask(live -> Optional.of(duplicate(live)))
-                  : CompletableFuture.completedFuture(Optional.empty());
-            });
+        .thenCompose(found -> {
+          Folded<?> first = found.outcomes().get(issued.first());
+          if (first == null) {
+            throw new EntityUnavailableException("its events are no longer stored", null);
+          }
+          return isOriginal(first)
+              ? ask(live -> Optional.of(duplicate(live)))
+              : CompletableFuture.completedFuture(Optional.empty());
+        });
   }
 
   /** A linearizable attempt that has lost never happened. */

@@ -1,6 +1,7 @@
 package dev.converge.replica.entity;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.replica.entity.command.Attempt;
@@ -10,7 +11,6 @@ import dev.converge.replica.entity.memory.RefoldNeededException;
 import dev.converge.replica.journal.FencedException;
 import dev.converge.replica.threads.Failures;
 import dev.converge.replica.trace.WriteTraces;
-import dev.converge.entity.internal.types.Keys;
 import io.opentelemetry.api.trace.Span;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -133,13 +133,12 @@ final class Loan {
   private void store(HeldEntity<?, ?, ?> entity, Runnable minting) {
     Consumer<@Nullable Throwable> span = runtime.traces().commits(key, entity.commit().followed());
     Failures.attempt(() -> runtime.write(key, entity.commit().events()))
-        .whenComplete(
-            (_, error) -> {
-              minting.run();
-              Throwable cause = error == null ? null : Failures.cause(error);
-              span.accept(cause);
-              stored(entity, cause);
-            });
+        .whenComplete((_, error) -> {
+          minting.run();
+          Throwable cause = error == null ? null : Failures.cause(error);
+          span.accept(cause);
+          stored(entity, cause);
+        });
   }
 
   private void stored(HeldEntity<?, ?, ?> entity, @Nullable Throwable error) {

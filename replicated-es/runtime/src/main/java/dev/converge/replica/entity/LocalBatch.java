@@ -1,12 +1,10 @@
 package dev.converge.replica.entity;
 
-import dev.converge.replica.escrow.Escrows;
-import dev.converge.replica.escrow.Sale;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.crdt.internal.Sha256;
 import dev.converge.engine.event.OriginId;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.escrow.Escrow;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
@@ -21,10 +19,11 @@ import dev.converge.pekko.batch.BatchRefusedException;
 import dev.converge.replica.entity.command.CommandGuard;
 import dev.converge.replica.entity.command.Guardable;
 import dev.converge.replica.entity.command.WriteProgress;
+import dev.converge.replica.escrow.Escrows;
+import dev.converge.replica.escrow.Sale;
 import dev.converge.replica.partition.PartitionId;
 import dev.converge.replica.partition.PartitionLayout;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -172,13 +171,12 @@ public final class LocalBatch {
       int index = results.size();
       results.add(
           start(runtime, partition, part, sale, coordinator, index)
-              .whenComplete(
-                  (_, error) -> {
-                    coordinator.abortIf(error != null, index);
-                    if (error != null && coordinator.failedPart() == index) {
-                      outcome.completeExceptionally(refused(index, part.key(), error));
-                    }
-                  })
+              .whenComplete((_, error) -> {
+                coordinator.abortIf(error != null, index);
+                if (error != null && coordinator.failedPart() == index) {
+                  outcome.completeExceptionally(refused(index, part.key(), error));
+                }
+              })
               .toCompletableFuture());
     }
     CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))

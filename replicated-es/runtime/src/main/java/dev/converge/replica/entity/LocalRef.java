@@ -1,8 +1,5 @@
 package dev.converge.replica.entity;
 
-import dev.converge.replica.escrow.Escrows;
-import dev.converge.replica.escrow.Sale;
-
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
@@ -10,11 +7,14 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.HistoryPage;
+import dev.converge.entity.internal.DefaultLevels;
+import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.entity.internal.types.Keys;
+import dev.converge.entity.internal.value.Copies;
 import dev.converge.escrow.Escrow;
 import dev.converge.escrow.EscrowCommand;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.CommandRefusedException;
-import dev.converge.entity.internal.DefaultLevels;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityRef;
@@ -41,15 +41,14 @@ import dev.converge.replica.entity.command.SessionRef;
 import dev.converge.replica.entity.command.WriteProgress;
 import dev.converge.replica.entity.storage.HistoryFold.Position;
 import dev.converge.replica.entity.storage.PastEvent;
+import dev.converge.replica.escrow.Escrows;
+import dev.converge.replica.escrow.Sale;
 import dev.converge.replica.journal.MissingData;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.partition.PartitionId;
 import dev.converge.replica.threads.Failures;
 import dev.converge.replica.threads.Timeouts;
 import dev.converge.replica.trace.WriteTraces;
-import dev.converge.entity.internal.types.EventRecord;
-import dev.converge.entity.internal.types.Keys;
-import dev.converge.entity.internal.value.Copies;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.context.Context;
 import java.time.Duration;
@@ -188,9 +187,7 @@ public final class LocalRef<C, E, S>
     if (escrows != null && Escrow.is(type) && given instanceof EscrowCommand ofEscrow) {
       if (sale == null) {
         return Sale.run(
-            escrows,
-            _ -> true,
-            outer -> within(outer).run(given, condition, isInSession, options));
+            escrows, _ -> true, outer -> within(outer).run(given, condition, isInSession, options));
       }
       command = sale.prepare(id, ofEscrow, options);
     }
@@ -280,18 +277,16 @@ public final class LocalRef<C, E, S>
     }
     return new IssuedRetry(runtime, type, key, issued, options.author(), deadline.limit)
         .original()
-        .exceptionallyCompose(
-            error ->
-                CompletableFuture.failedFuture(
-                    Failures.cause(error) instanceof EntityErasedException
-                        ? error
-                        : WriteProgress.unknown(error, options.request())))
-        .thenCompose(
-            original ->
-                original.isPresent()
-                    ? awaitReplication(
-                        this.<EntityAnswer<S>>typed(original.get()), options.level(), deadline)
-                    : write(issued.retry(options), options.request(), deadline, message));
+        .exceptionallyCompose(error ->
+            CompletableFuture.failedFuture(
+                Failures.cause(error) instanceof EntityErasedException
+                    ? error
+                    : WriteProgress.unknown(error, options.request())))
+        .thenCompose(original ->
+            original.isPresent()
+                ? awaitReplication(
+                    this.<EntityAnswer<S>>typed(original.get()), options.level(), deadline)
+                : write(issued.retry(options), options.request(), deadline, message));
   }
 
   /**
@@ -342,14 +337,13 @@ public final class LocalRef<C, E, S>
                         deadline.left(),
                         deadline.limit)
                     // The wait may have brought the join record of a replica that the token names.
-                    .thenCompose(
-                        _ ->
-                            write(
-                                options,
-                                runtime.log().lineage().expand(seen),
-                                span,
-                                deadline,
-                                message)))
+                    .thenCompose(_ ->
+                        write(
+                            options,
+                            runtime.log().lineage().expand(seen),
+                            span,
+                            deadline,
+                            message)))
             .thenApply(this::requireStillWritable);
     return isLocal(options.level())
         ? written
@@ -407,10 +401,9 @@ public final class LocalRef<C, E, S>
     }
     return guards
         .get()
-        .thenCompose(
-            guard ->
-                this.<EntityAnswer<Object>, EntityAnswer<S>>give(
-                    message.apply(request.guardedBy(guard), response), response, deadline));
+        .thenCompose(guard ->
+            this.<EntityAnswer<Object>, EntityAnswer<S>>give(
+                message.apply(request.guardedBy(guard), response), response, deadline));
   }
 
   /**
@@ -443,15 +436,14 @@ public final class LocalRef<C, E, S>
             error -> // another request erased it first
             known()
                     .<CompletionStage<Erasure>>map(CompletableFuture::completedFuture)
-                    .orElseGet(
-                        () ->
-                            CompletableFuture.failedFuture(
-                                Failures.cause(error).getClass() == EntityUnavailableException.class
-                                    ? new WriteOutcomeUnknownException(
-                                        Failures.cause(error).getMessage() + "; repeat the erasure",
-                                        null,
-                                        error)
-                                    : error)));
+                    .orElseGet(() ->
+                        CompletableFuture.failedFuture(
+                            Failures.cause(error).getClass() == EntityUnavailableException.class
+                                ? new WriteOutcomeUnknownException(
+                                    Failures.cause(error).getMessage() + "; repeat the erasure",
+                                    null,
+                                    error)
+                                : error)));
   }
 
   private CompletionStage<Erasure> awaitReplication(
@@ -459,17 +451,16 @@ public final class LocalRef<C, E, S>
     if (level.isFinal()) {
       return runtime
           .awaitFinal(erasure.time(), deadline.left())
-          .handle(
-              (_, error) -> {
-                if (error != null) {
-                  throw erasedHere(
-                      "within "
-                          + deadline.limit.toMillis()
-                          + " ms it did not become final, which needs every replica that is not suspended",
-                      error);
-                }
-                return erasure;
-              });
+          .handle((_, error) -> {
+            if (error != null) {
+              throw erasedHere(
+                  "within "
+                      + deadline.limit.toMillis()
+                      + " ms it did not become final, which needs every replica that is not suspended",
+                  error);
+            }
+            return erasure;
+          });
     }
     ReplicaId by = erasure.dot().replica();
     VersionVector rows = VersionVector.empty().with(by, runtime.log().held().get(by));
@@ -519,18 +510,17 @@ public final class LocalRef<C, E, S>
         .parts()
         .replicas()
         .heldBy(count, rows, deadline.left())
-        .handle(
-            (_, error) -> {
-              if (error != null) {
-                throw failure.apply(
-                    "within "
-                        + deadline.limit.toMillis()
-                        + " ms it was not acknowledged by "
-                        + (count == 0 ? "a majority of the replicas" : count + " replicas"),
-                    error);
-              }
-              return written;
-            });
+        .handle((_, error) -> {
+          if (error != null) {
+            throw failure.apply(
+                "within "
+                    + deadline.limit.toMillis()
+                    + " ms it was not acknowledged by "
+                    + (count == 0 ? "a majority of the replicas" : count + " replicas"),
+                error);
+          }
+          return written;
+        });
   }
 
   private CompletionStage<Void> here(VersionVector rows, String what, Deadline deadline) {
@@ -547,9 +537,8 @@ public final class LocalRef<C, E, S>
     Deadline deadline = new Deadline(limit);
     if (level.isLinearizable()) {
       return FinalReads.read(runtime, type, key, deadline.limit)
-          .handle(
-              (answer, error) ->
-                  typed(known(answer, error, "the entity did not respond", deadline)));
+          .handle((answer, error) ->
+              typed(known(answer, error, "the entity did not respond", deadline)));
     }
     if (level instanceof ReadLevel.Session session) {
       return SessionWait.reach(runtime, partition, session.token(), deadline.limit)
@@ -561,17 +550,16 @@ public final class LocalRef<C, E, S>
           .parts()
           .replicas()
           .majorityHolds(deadline.left())
-          .handle(
-              (held, error) -> {
-                if (error != null) {
-                  throw new EntityUnavailableException(
-                      "a majority of the replicas did not respond within "
-                          + deadline.limit.toMillis()
-                          + " ms",
-                      error);
-                }
-                return held;
-              })
+          .handle((held, error) -> {
+            if (error != null) {
+              throw new EntityUnavailableException(
+                  "a majority of the replicas did not respond within "
+                      + deadline.limit.toMillis()
+                      + " ms",
+                  error);
+            }
+            return held;
+          })
           .thenCompose(held -> here(held, "the history held by a majority", deadline))
           .thenCompose(_ -> read(LiveEntity::response, deadline))
           .thenApply(this::typed);
@@ -599,13 +587,12 @@ public final class LocalRef<C, E, S>
     Deadline deadline = new Deadline(null);
     return this.<InMemory<?>>read(
             live -> new InMemory<>(live.history(from, limit), live.gone()), deadline)
-        .thenCompose(
-            live ->
-                live.page().from() > from
-                    ? CompletableFuture.supplyAsync(
-                        () -> old(from, limit, maxBytes, this.<InMemory<E>>typed(live)),
-                        runtime.blocking())
-                    : CompletableFuture.completedFuture(live.page()))
+        .thenCompose(live ->
+            live.page().from() > from
+                ? CompletableFuture.supplyAsync(
+                    () -> old(from, limit, maxBytes, this.<InMemory<E>>typed(live)),
+                    runtime.blocking())
+                : CompletableFuture.completedFuture(live.page()))
         .thenApply(page -> copyOf(this.<HistoryPage<E>>typed(page)));
   }
 
@@ -669,10 +656,8 @@ public final class LocalRef<C, E, S>
     }
     return new FinalWrite<>(runtime, type, written, new Deadline(limit).limit)
         .outcome()
-        .exceptionallyCompose(
-            error ->
-                CompletableFuture.failedFuture(
-                    withNodeName(Failures.cause(error), partition, key)));
+        .exceptionallyCompose(error ->
+            CompletableFuture.failedFuture(withNodeName(Failures.cause(error), partition, key)));
   }
 
   /** Returns a test that keeps the events' time, which a busy entity forgets before it is final. */
@@ -709,14 +694,13 @@ public final class LocalRef<C, E, S>
           runtime.log().missingData() == null
               ? CompletableFuture.allOf()
               : read(_ -> true, new Deadline(null));
-      readable.whenComplete(
-          (_, error) -> {
-            if (error == null) {
-              runtime.give(key, new EntityMsg.Subscribe(feed));
-            } else {
-              feed.ended().completeExceptionally(Failures.cause(error));
-            }
-          });
+      readable.whenComplete((_, error) -> {
+        if (error == null) {
+          runtime.give(key, new EntityMsg.Subscribe(feed));
+        } else {
+          feed.ended().completeExceptionally(Failures.cause(error));
+        }
+      });
     };
   }
 
@@ -741,11 +725,10 @@ public final class LocalRef<C, E, S>
         new CompletableFuture<Boolean>()
             .completeOnTimeout(true, deadline.left().toMillis(), TimeUnit.MILLISECONDS);
     return CompletableFuture.anyOf(missing.waitEnds(), timeout)
-        .thenCompose(
-            _ -> {
-              requireConfirmed(runtime.log());
-              return giveNow(work, response, deadline);
-            });
+        .thenCompose(_ -> {
+          requireConfirmed(runtime.log());
+          return giveNow(work, response, deadline);
+        });
   }
 
   @SuppressWarnings("unchecked") // as above
@@ -766,29 +749,27 @@ public final class LocalRef<C, E, S>
     boolean isRead = work instanceof EntityMsg.Query<?>;
     return (CompletionStage<B>)
         Timeouts.within(deadline.left(), response)
-            .handle(
-                (value, error) -> {
-                  runtime.backlog().finish(1);
-                  if (isRead && error == null) {
-                    requireConfirmed(runtime.log());
-                  }
-                  return known(value, error, "the entity did not respond", deadline);
-                });
+            .handle((value, error) -> {
+              runtime.backlog().finish(1);
+              if (isRead && error == null) {
+                requireConfirmed(runtime.log());
+              }
+              return known(value, error, "the entity did not respond", deadline);
+            });
   }
 
   /** Waits for a linearizable command, which is no backlog while it waits for other nodes. */
   private <A> CompletionStage<A> awaitTurn(CompletableFuture<A> response, Deadline deadline) {
     return Timeouts.within(deadline.left(), response)
-        .handle(
-            (value, error) -> {
-              if (error instanceof TimeoutException) {
-                throw new EntityUnavailableException(
-                    "the linearizable command was not decided within %s ms; %s"
-                        .formatted(deadline.limit.toMillis(), FinalReads.NEEDS_ALL),
-                    error);
-              }
-              return known(value, error, "the entity did not respond", deadline);
-            });
+        .handle((value, error) -> {
+          if (error instanceof TimeoutException) {
+            throw new EntityUnavailableException(
+                "the linearizable command was not decided within %s ms; %s"
+                    .formatted(deadline.limit.toMillis(), FinalReads.NEEDS_ALL),
+                error);
+          }
+          return known(value, error, "the entity did not respond", deadline);
+        });
   }
 
   private <A> A known(

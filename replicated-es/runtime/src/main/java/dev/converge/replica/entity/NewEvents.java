@@ -3,12 +3,12 @@ package dev.converge.replica.entity;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.Folded;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.replica.entity.command.LiveEntity;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -38,26 +38,23 @@ final class NewEvents {
     var type =
         (EntityType<?, Object, ?>) Objects.requireNonNull(runtime.types().get(Keys.typeOf(key)));
     return state(runtime, type, key)
-        .thenCompose(
-            present -> {
-              if (after == null || after.covers(present.version())) {
+        .thenCompose(present -> {
+          if (after == null || after.covers(present.version())) {
 
-                return CompletableFuture.completedFuture(
-                    new ActorLink.Update(present.state(), List.of(), present.version(), false));
-              }
-              List<Dot> dots = new ArrayList<>();
-              for (Dot last : present.version().lastDots()) {
-                long known = after.get(last.replica());
-                for (long next = known + 1;
-                    next <= Math.min(last.sequence(), known + PAGE);
-                    next++) {
-                  dots.add(new Dot(last.replica(), next));
-                }
-              }
-              return new Outcomes(runtime)
-                  .of(type, key, dots)
-                  .thenApply(found -> page(present, after, dots, found.outcomes()));
-            });
+            return CompletableFuture.completedFuture(
+                new ActorLink.Update(present.state(), List.of(), present.version(), false));
+          }
+          List<Dot> dots = new ArrayList<>();
+          for (Dot last : present.version().lastDots()) {
+            long known = after.get(last.replica());
+            for (long next = known + 1; next <= Math.min(last.sequence(), known + PAGE); next++) {
+              dots.add(new Dot(last.replica(), next));
+            }
+          }
+          return new Outcomes(runtime)
+              .of(type, key, dots)
+              .thenApply(found -> page(present, after, dots, found.outcomes()));
+        });
   }
 
   /** The actor of a linearizable entity sees only final events, because others may still lose. */
@@ -65,14 +62,13 @@ final class NewEvents {
       EntityRuntime runtime, EntityType<?, ?, ?> type, String key) {
     if (type.isLinearizable()) {
       return FinalReads.finalState(runtime, type, key, runtime.settings().askTimeout())
-          .exceptionallyCompose(
-              error ->
-                  CompletableFuture.failedFuture(
-                      Failures.cause(error) instanceof TimeoutException
-                          ? new EntityUnavailableException(
-                              "its events are not final, which needs every replica that is not suspended",
-                              error)
-                          : error));
+          .exceptionallyCompose(error ->
+              CompletableFuture.failedFuture(
+                  Failures.cause(error) instanceof TimeoutException
+                      ? new EntityUnavailableException(
+                          "its events are not final, which needs every replica that is not suspended",
+                          error)
+                      : error));
     }
     CompletableFuture<EntityAnswer<?>> read = new CompletableFuture<>();
     runtime.give(key, new EntityMsg.Query<>(LiveEntity::response, read));

@@ -6,6 +6,7 @@ import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.internal.fold.UserCode;
 import dev.converge.engine.internal.replica.EntityReplica;
+import dev.converge.entity.internal.value.Copies;
 import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
@@ -14,7 +15,6 @@ import dev.converge.replica.entity.command.LiveEntity;
 import dev.converge.replica.entity.storage.HistoryFold.Position;
 import dev.converge.replica.entity.storage.OldEvents;
 import dev.converge.replica.entity.storage.PastEvent;
-import dev.converge.entity.internal.value.Copies;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -77,17 +77,15 @@ public final class Outcomes {
             new EntityMsg.Query<>(live -> Outcomes.<E, S>inMemory(live, dots, needsStates), found),
             cold -> withoutActor(cold, Set.copyOf(dots), needsStates));
     return found
-        .thenCompose(
-            live ->
-                live.others().isEmpty()
-                    ? CompletableFuture.completedFuture(live.known())
-                    : CompletableFuture.supplyAsync(
-                        () -> old(type, key, live, needsStates), runtime.blocking()))
-        .exceptionallyCompose(
-            error ->
-                runtime.isErased(key)
-                    ? CompletableFuture.completedFuture(Outcomes.<E, S>empty(0))
-                    : CompletableFuture.failedFuture(error));
+        .thenCompose(live ->
+            live.others().isEmpty()
+                ? CompletableFuture.completedFuture(live.known())
+                : CompletableFuture.supplyAsync(
+                    () -> old(type, key, live, needsStates), runtime.blocking()))
+        .exceptionallyCompose(error ->
+            runtime.isErased(key)
+                ? CompletableFuture.completedFuture(Outcomes.<E, S>empty(0))
+                : CompletableFuture.failedFuture(error));
   }
 
   /** Returns null if the entity needs its actor. */

@@ -1,7 +1,7 @@
 package dev.converge.replica.entity;
 
-import dev.converge.replica.entity.memory.FoldLimits;
 import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.replica.entity.memory.FoldLimits;
 import dev.converge.replica.wire.EventHead;
 import dev.converge.replica.wire.LogEntry;
 import java.util.Iterator;

@@ -1,5 +1,6 @@
 package dev.converge.replica.entity;
 
+import dev.converge.entity.internal.value.HandlerChecks;
 import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.IncompatibleDataException;
@@ -8,7 +9,6 @@ import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.replication.ReplicaState.Frontier;
 import dev.converge.replica.threads.BatchingExecutor;
 import dev.converge.replica.threads.Scheduler;
-import dev.converge.entity.internal.value.HandlerChecks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

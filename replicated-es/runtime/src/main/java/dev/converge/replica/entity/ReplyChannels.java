@@ -1,8 +1,8 @@
 package dev.converge.replica.entity;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.replica.entity.command.Restoration;
 import dev.converge.entity.internal.types.ReplyRefs;
+import dev.converge.replica.entity.command.Restoration;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;

@@ -61,14 +61,13 @@ final class ResumingSubscription<S> {
     // A partition that reopens with a new database must not take the subscriber back in time.
     new LocalRef<>(runtime, partition, type, id)
         .get(ReadLevel.session(token), catchUpLimit)
-        .whenComplete(
-            (_, error) -> {
-              if (error == null) {
-                subscribe.run();
-              } else {
-                next.onError(Failures.cause(error));
-              }
-            });
+        .whenComplete((_, error) -> {
+          if (error == null) {
+            subscribe.run();
+          } else {
+            next.onError(Failures.cause(error));
+          }
+        });
   }
 
   /** Stops following the entity, without telling the subscriber. */
@@ -107,11 +106,10 @@ final class ResumingSubscription<S> {
 
     @Override
     public void onNext(EntityAnswer<S> response) {
-      ifCurrent(
-          () -> {
-            seen = response.token();
-            feed.offer(response);
-          });
+      ifCurrent(() -> {
+        seen = response.token();
+        feed.offer(response);
+      });
     }
 
     @Override

@@ -4,8 +4,8 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.HistoryPage;
-import dev.converge.pekko.Choice;
 import dev.converge.entity.internal.DefaultLevels;
+import dev.converge.pekko.Choice;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
@@ -153,9 +153,8 @@ public final class RoutedRef<C, E, S>
 
   /** Keeps an unavailable partition from looking as if a committed command had not run. */
   public static <A> CompletionStage<A> committed(EntityAnswer<?> written, CompletionStage<A> wait) {
-    return wait.exceptionallyCompose(
-        error ->
-            CompletableFuture.failedFuture(FinalWrite.committed(Failures.cause(error), written)));
+    return wait.exceptionallyCompose(error ->
+        CompletableFuture.failedFuture(FinalWrite.committed(Failures.cause(error), written)));
   }
 
   @Override

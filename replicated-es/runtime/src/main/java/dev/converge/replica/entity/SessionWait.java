@@ -38,13 +38,12 @@ public final class SessionWait {
     }
     Duration timeout = limit == null ? runtime.settings().askTimeout() : limit;
     return seen(runtime, seen, "the history that the session has seen", timeout, timeout)
-        .thenRun(
-            () -> {
-              // Only now, because the wait for a tail also ends when the tail is given up.
-              if (runtime.parts().replicas().isLost(seen)) {
-                throw new HistoryGivenUpException();
-              }
-            });
+        .thenRun(() -> {
+          // Only now, because the wait for a tail also ends when the tail is given up.
+          if (runtime.parts().replicas().isLost(seen)) {
+            throw new HistoryGivenUpException();
+          }
+        });
   }
 
   /**
@@ -86,14 +85,13 @@ public final class SessionWait {
     return runtime
         .dispatchProgress()
         .await(rows, left)
-        .exceptionally(
-            error -> {
-              throw new EntityUnavailableException(
-                  what
-                      + " was not replicated to this node within "
-                      + limit.toMillis()
-                      + " ms; retry, or use a node that has it",
-                  error);
-            });
+        .exceptionally(error -> {
+          throw new EntityUnavailableException(
+              what
+                  + " was not replicated to this node within "
+                  + limit.toMillis()
+                  + " ms; retry, or use a node that has it",
+              error);
+        });
   }
 }

@@ -2,6 +2,7 @@ package dev.converge.replica.entity;
 
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.internal.fold.UserCode;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.IncompatibleDataException;
@@ -14,7 +15,6 @@ import dev.converge.replica.entity.storage.EntityStorage;
 import dev.converge.replica.entity.storage.JournalFold;
 import dev.converge.replica.journal.DamagedRowException;
 import dev.converge.replica.journal.JournalException;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
 import java.time.Duration;

@@ -2,6 +2,8 @@ package dev.converge.replica.entity;
 
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.internal.fold.UserCode;
+import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.CommandTooLateException;
@@ -20,8 +22,6 @@ import dev.converge.replica.entity.command.EventRecovery;
 import dev.converge.replica.entity.command.LiveEntity;
 import dev.converge.replica.entity.memory.RefoldNeededException;
 import dev.converge.replica.logging.Loggers;
-import dev.converge.entity.internal.types.EventRecord;
-import dev.converge.entity.internal.types.Keys;
 import io.opentelemetry.api.trace.Span;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -213,19 +213,18 @@ final class WorkBatch<C, E, S> {
     if (span != null && !decided.events().isEmpty()) {
       followed.put(decided.events().getLast(), span);
     }
-    responses.add(
-        () -> {
-          EntityAnswer<S> answer = EntityResponses.afterCommit(live, decided, write.request());
-          // Before the response, which takes the replies to another worker.
-          Consumer<S> sideEffects = decided.sideEffects();
-          Attempt attempt = write.request().attempt();
-          if (sideEffects != null && attempt != null) {
-            attempt.postpone(() -> sideEffects.accept(answer.state()));
-          } else if (sideEffects != null && answer.lost() == null) {
-            sideEffects.accept(answer.state());
-          }
-          ((CompletableFuture) write.response()).complete(answer);
-        });
+    responses.add(() -> {
+      EntityAnswer<S> answer = EntityResponses.afterCommit(live, decided, write.request());
+      // Before the response, which takes the replies to another worker.
+      Consumer<S> sideEffects = decided.sideEffects();
+      Attempt attempt = write.request().attempt();
+      if (sideEffects != null && attempt != null) {
+        attempt.postpone(() -> sideEffects.accept(answer.state()));
+      } else if (sideEffects != null && answer.lost() == null) {
+        sideEffects.accept(answer.state());
+      }
+      ((CompletableFuture) write.response()).complete(answer);
+    });
   }
 
   private void fail(EntityMsg.Write write, RuntimeException failure) {

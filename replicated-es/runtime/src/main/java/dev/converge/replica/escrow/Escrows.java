@@ -1,9 +1,5 @@
 package dev.converge.replica.escrow;
 
-import dev.converge.replica.entity.EntityMsg;
-import dev.converge.replica.entity.EntityRuntime;
-import dev.converge.replica.entity.LocalRef;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.internal.membership.ReplicaSet;
@@ -15,6 +11,9 @@ import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.replica.entity.EntityMsg;
+import dev.converge.replica.entity.EntityRuntime;
+import dev.converge.replica.entity.LocalRef;
 import dev.converge.replica.partition.PartitionId;
 import dev.converge.replica.threads.Timeouts;
 import java.util.Map;

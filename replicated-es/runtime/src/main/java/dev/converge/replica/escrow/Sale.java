@@ -104,16 +104,15 @@ public final class Sale {
   private <T> CompletionStage<T> attempt(
       Function<Sale, CompletionStage<T>> attempt, boolean mayRepeat) {
     return Failures.attempt(() -> attempt.apply(this))
-        .exceptionallyCompose(
-            error -> {
-              // Even if it seems sold out, a peer may just have received stock.
-              if (!mayRepeat || !lacksUnits(error)) {
-                return CompletableFuture.failedFuture(error);
-              }
-              // The last attempt needs time too, so that its caller gets a refusal, not a timeout.
-              return gather(left(limit.multipliedBy(3).dividedBy(4)))
-                  .thenCompose(mayHelp -> attempt(attempt, mayHelp));
-            });
+        .exceptionallyCompose(error -> {
+          // Even if it seems sold out, a peer may just have received stock.
+          if (!mayRepeat || !lacksUnits(error)) {
+            return CompletableFuture.failedFuture(error);
+          }
+          // The last attempt needs time too, so that its caller gets a refusal, not a timeout.
+          return gather(left(limit.multipliedBy(3).dividedBy(4)))
+              .thenCompose(mayHelp -> attempt(attempt, mayHelp));
+        });
   }
 
   /** Asks for all missing units; completes with whether another round could succeed. */
@@ -124,15 +123,12 @@ public final class Sale {
     List<String> ids = List.copyOf(needs.keySet());
     ids.forEach(id -> escrows.requests.join(id, this, needs.getOrDefault(id, 0L)));
     CompletableFuture<Boolean> mayHelp = new CompletableFuture<>();
-    pause.execute(
-        () -> {
-          List<CompletableFuture<Boolean>> all = ids.stream().map(this::gather).toList();
-          CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-              .whenComplete(
-                  (_, error) ->
-                      mayHelp.complete(
-                          error == null && all.stream().allMatch(CompletableFuture::join)));
-        });
+    pause.execute(() -> {
+      List<CompletableFuture<Boolean>> all = ids.stream().map(this::gather).toList();
+      CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
+          .whenComplete((_, error) ->
+              mayHelp.complete(error == null && all.stream().allMatch(CompletableFuture::join)));
+    });
     return mayHelp
         .completeOnTimeout(false, wait.toNanos(), TimeUnit.NANOSECONDS)
         .thenApply(may -> may && wait.toMillis() > 1);
@@ -150,11 +146,8 @@ public final class Sale {
     long amount = needs.getOrDefault(id, 0L);
     return escrows
         .view(id)
-        .thenCompose(
-            view ->
-                view.canSell(amount)
-                    ? CompletableFuture.completedFuture(true)
-                    : ask(id, amount, view))
+        .thenCompose(view ->
+            view.canSell(amount) ? CompletableFuture.completedFuture(true) : ask(id, amount, view))
         .toCompletableFuture();
   }
 
@@ -167,23 +160,21 @@ public final class Sale {
     CompletableFuture<Boolean> mayHelp = new CompletableFuture<>();
     CompletableFuture<?>[] checks =
         sources.stream()
-            .map(
-                source ->
-                    source
-                        .thenCompose(_ -> escrows.view(id))
-                        .thenApply(now -> now.canSell(amount) && mayHelp.complete(true))
-                        .toCompletableFuture())
+            .map(source ->
+                source
+                    .thenCompose(_ -> escrows.view(id))
+                    .thenApply(now -> now.canSell(amount) && mayHelp.complete(true))
+                    .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture.allOf(checks)
         .exceptionally(_ -> null) // a peer that is only slow is asked again
         .thenCompose(_ -> escrows.view(id))
-        .whenComplete(
-            (now, error) ->
-                mayHelp.complete(
-                    error == null
-                        && (skipsPeer
-                            || now.mayGet(amount, escrows.peers().keySet(), escrows.canFinalize())
-                            || escrows.expectsPeer())));
+        .whenComplete((now, error) ->
+            mayHelp.complete(
+                error == null
+                    && (skipsPeer
+                        || now.mayGet(amount, escrows.peers().keySet(), escrows.canFinalize())
+                        || escrows.expectsPeer())));
     return mayHelp;
   }
 }

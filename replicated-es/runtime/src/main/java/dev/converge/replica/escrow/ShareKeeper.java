@@ -2,11 +2,11 @@ package dev.converge.replica.escrow;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.entity.internal.escrow.Distribution;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.escrow.EscrowCommand.Distribute;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.threads.Failures;
 import dev.converge.replica.threads.Scheduler;
-import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
 import java.time.Duration;
@@ -162,11 +162,10 @@ public final class ShareKeeper {
       escrows
           .runtime
           .awaitFinal(HybridTimestamp.ofPacked(awaited), null)
-          .whenComplete(
-              (_, _) -> {
-                awaitingFinality.remove(id);
-                changed(id);
-              });
+          .whenComplete((_, _) -> {
+            awaitingFinality.remove(id);
+            changed(id);
+          });
     }
     Distribute how = levelling(id);
     synchronized (this) {

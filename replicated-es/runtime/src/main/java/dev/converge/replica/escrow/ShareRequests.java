@@ -1,13 +1,12 @@
 package dev.converge.replica.escrow;
 
-import dev.converge.replica.entity.EntityRuntime;
-import dev.converge.replica.entity.SessionWait;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.entity.internal.escrow.Distribution;
 import dev.converge.escrow.EscrowCommand.Distribute;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.SessionToken;
+import dev.converge.replica.entity.EntityRuntime;
+import dev.converge.replica.entity.SessionWait;
 import dev.converge.replica.threads.Failures;
 import dev.converge.replica.wire.CborRecords;
 import java.time.Duration;
@@ -112,14 +111,13 @@ public final class ShareRequests {
       next.put(route, new CompletableFuture<>());
     }
     send(route)
-        .whenComplete(
-            (_, error) -> {
-              if (error == null) {
-                awaited.complete(null);
-              } else {
-                awaited.completeExceptionally(error);
-              }
-            });
+        .whenComplete((_, error) -> {
+          if (error == null) {
+            awaited.complete(null);
+          } else {
+            awaited.completeExceptionally(error);
+          }
+        });
   }
 
   private CompletionStage<Void> send(Route route, Distribution view) {
@@ -143,12 +141,11 @@ public final class ShareRequests {
     String id = request.id();
     return escrows
         .view(id)
-        .thenCompose(
-            view ->
-                (request.missing() == 0 || view.canSell(request.missing())
-                        ? CompletableFuture.allOf()
-                        : settle(id, view))
-                    .thenCompose(_ -> escrows.distribute(id, gift(request, view.node()))))
+        .thenCompose(view ->
+            (request.missing() == 0 || view.canSell(request.missing())
+                    ? CompletableFuture.allOf()
+                    : settle(id, view))
+                .thenCompose(_ -> escrows.distribute(id, gift(request, view.node()))))
         .thenApply(answer -> CborRecords.write(new Response(answer.token().text())));
   }
 
@@ -171,11 +168,10 @@ public final class ShareRequests {
             : CompletableFuture.completedFuture(view);
     return recorded
         .thenApply(now -> HybridTimestamp.ofPacked(now.awaitedTime()))
-        .thenCompose(
-            time ->
-                escrows
-                    .runtime
-                    .awaitFinal(time, escrows.runtime.settings().askTimeout())
-                    .handle((_, _) -> null));
+        .thenCompose(time ->
+            escrows
+                .runtime
+                .awaitFinal(time, escrows.runtime.settings().askTimeout())
+                .handle((_, _) -> null));
   }
 }

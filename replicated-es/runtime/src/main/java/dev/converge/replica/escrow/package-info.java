@@ -1,6 +1,4 @@
-/**
- * Runs the commands of escrows, and moves their shares between replicas.
- */
+/** Runs the commands of escrows, and moves their shares between replicas. */
 @NullMarked
 package dev.converge.replica.escrow;
 

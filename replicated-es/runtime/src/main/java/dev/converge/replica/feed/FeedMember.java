@@ -1,12 +1,11 @@
 package dev.converge.replica.feed;
 
-import dev.converge.replica.Partition;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.replica.feed.rows.EventIndex;
 import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.replica.Partition;
+import dev.converge.replica.feed.rows.EventIndex;
 import dev.converge.replica.feed.rows.FeedPartition;
 import dev.converge.replica.membership.state.ReplicasStatus;
 import dev.converge.replica.partition.PartitionId;
@@ -71,15 +70,14 @@ public final class FeedMember implements FeedPartition {
   @Override
   public void requestFinality(HybridTimestamp time) {
     unreachable()
-        .thenAccept(
-            down -> {
-              // Without all members nothing becomes final, and the others would write in vain.
-              if (down.isEmpty()) {
-                // The clock of the partition that wrote may be ahead of this one.
-                feed.clock().observe(time);
-                partition.replicas().requestFinality();
-              }
-            });
+        .thenAccept(down -> {
+          // Without all members nothing becomes final, and the others would write in vain.
+          if (down.isEmpty()) {
+            // The clock of the partition that wrote may be ahead of this one.
+            feed.clock().observe(time);
+            partition.replicas().requestFinality();
+          }
+        });
   }
 
   @Override
@@ -92,13 +90,12 @@ public final class FeedMember implements FeedPartition {
     return partition
         .replicas()
         .status()
-        .thenApply(
-            status ->
-                status.members().stream()
-                    .filter(member -> !member.reachable() && !member.suspended())
-                    .map(ReplicasStatus.Member::replica)
-                    .map(this::nodeOf)
-                    .toList())
+        .thenApply(status ->
+            status.members().stream()
+                .filter(member -> !member.reachable() && !member.suspended())
+                .map(ReplicasStatus.Member::replica)
+                .map(this::nodeOf)
+                .toList())
         .exceptionally(_ -> List.of());
   }
 

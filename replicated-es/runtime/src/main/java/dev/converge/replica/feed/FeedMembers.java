@@ -2,7 +2,6 @@ package dev.converge.replica.feed;
 
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.replica.Partitions;
-
 import dev.converge.replica.partition.PartitionLayout;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,21 +30,19 @@ public final class FeedMembers {
 
   /** Follows the partitions, and calls {@code changed} when a frontier moves or one closes. */
   public void start(Runnable changed) {
-    partitions.onOpen(
-        partition -> {
-          int number = partition.id().number();
-          FeedMember member = new FeedMember(partition);
-          types = member.feed().types();
-          partition.replicas().onFrontier(changed);
-          open.put(number, member);
-          partition.onClose(
-              () -> {
-                open.remove(number, member);
-                // Waiting readers must read again to learn that the partition has closed.
-                member.feed().wake(this::execute);
-                changed.run();
-              });
-        });
+    partitions.onOpen(partition -> {
+      int number = partition.id().number();
+      FeedMember member = new FeedMember(partition);
+      types = member.feed().types();
+      partition.replicas().onFrontier(changed);
+      open.put(number, member);
+      partition.onClose(() -> {
+        open.remove(number, member);
+        // Waiting readers must read again to learn that the partition has closed.
+        member.feed().wake(this::execute);
+        changed.run();
+      });
+    });
   }
 
   PartitionLayout layout() {
@@ -85,13 +82,12 @@ public final class FeedMembers {
     return CompletableFuture.completedFuture(numbers)
         .thenApply(this::require)
         .thenCompose(task)
-        .exceptionally(
-            error -> {
-              require(numbers);
-              throw error instanceof CompletionException wrapped
-                  ? wrapped
-                  : new CompletionException(error);
-            });
+        .exceptionally(error -> {
+          require(numbers);
+          throw error instanceof CompletionException wrapped
+              ? wrapped
+              : new CompletionException(error);
+        });
   }
 
   private List<FeedMember> require(List<Integer> numbers) {

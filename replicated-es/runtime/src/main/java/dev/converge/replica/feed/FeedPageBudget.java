@@ -1,7 +1,6 @@
 package dev.converge.replica.feed;
 
 import dev.converge.pekko.EntityKey;
-
 import dev.converge.replica.feed.FeedPageBuilder.Deferred;
 import dev.converge.replica.feed.FeedPageBuilder.Known;
 import dev.converge.replica.feed.FeedPageBuilder.Lookup;
@@ -86,14 +85,14 @@ public final class FeedPageBudget {
    * calls. They overlap only while the states are known to be small. Otherwise a later entity could
    * take the room of an earlier one, and its fold would be wasted.
    */
-  public CompletionStage<Lookup> lookUp(boolean isRequired, Supplier<CompletionStage<Lookup>> fold) {
+  public CompletionStage<Lookup> lookUp(
+      boolean isRequired, Supplier<CompletionStage<Lookup>> fold) {
     CompletableFuture<Void> turn = new CompletableFuture<>();
     CompletionStage<Lookup> result =
-        turn.thenCompose(
-                _ ->
-                    hasRoom() && (isRequired || !isLate.getAsBoolean())
-                        ? fold.get().thenApply(this::counted)
-                        : CompletableFuture.completedFuture(new Deferred()))
+        turn.thenCompose(_ ->
+                hasRoom() && (isRequired || !isLate.getAsBoolean())
+                    ? fold.get().thenApply(this::counted)
+                    : CompletableFuture.completedFuture(new Deferred()))
             .whenComplete((_, _) -> ended());
     synchronized (this) {
       waiting.add(turn);

@@ -1,27 +1,26 @@
 package dev.converge.replica.feed;
 
-import dev.converge.pekko.EntityKey;
-import dev.converge.pekko.Erasure;
-import dev.converge.pekko.FinalEvent;
-import dev.converge.pekko.IncompatibleDataException;
-
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.pekko.EntityKey;
+import dev.converge.pekko.Erasure;
+import dev.converge.pekko.FinalEvent;
 import dev.converge.pekko.FinalFeed.FeedErasure;
 import dev.converge.pekko.FinalFeed.FeedEvent;
 import dev.converge.pekko.FinalFeed.Page;
 import dev.converge.pekko.FinalFeed.Result;
 import dev.converge.pekko.FinalFeed.ResultWithStates;
 import dev.converge.pekko.FinalFeed.Unreadable;
-import dev.converge.replica.entity.Outcomes;
+import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedGoneException;
+import dev.converge.replica.entity.Outcomes;
 import dev.converge.replica.feed.rows.FinalRows;
 import dev.converge.replica.feed.rows.FinalRows.FinalRow;
 import dev.converge.replica.feed.rows.WholeBatches;
-import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.wire.BatchMark;
 import dev.converge.replica.wire.Erased;
 import java.util.ArrayList;
@@ -45,7 +44,8 @@ public final class FeedPageBuilder {
    * @param states the state after each event; empty unless the reader wants them
    * @param stateBytes their estimated heap
    */
-  public record Known(Outcomes.Found<?> found, Map<Dot, ?> states, long stateBytes) implements Lookup {}
+  public record Known(Outcomes.Found<?> found, Map<Dot, ?> states, long stateBytes)
+      implements Lookup {}
 
   /** The page has no room or time for the entity, and ends before its first event. */
   record Deferred() implements Lookup {}

@@ -2,7 +2,6 @@ package dev.converge.replica.feed;
 
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.FinalFeed;
-
 import dev.converge.replica.threads.Scheduler;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -2,8 +2,8 @@ package dev.converge.replica.feed;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.replica.feed.FeedPageBuilder.Lookup;
 import dev.converge.replica.entity.FinalStates;
+import dev.converge.replica.feed.FeedPageBuilder.Lookup;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;

@@ -1,8 +1,7 @@
 package dev.converge.replica.feed;
 
-import dev.converge.pekko.FinalFeed;
-
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.replica.feed.rows.FeedScope;
 import dev.converge.replica.feed.rows.FinalRows;

@@ -1,15 +1,14 @@
 package dev.converge.replica.feed;
 
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.FirstStates;
-
-import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.TypesStatus.Difference;
-import dev.converge.replica.entity.FinalStates;
 import dev.converge.pekko.feed.FeedGoneException;
+import dev.converge.replica.entity.FinalStates;
 import dev.converge.replica.feed.rows.StatesCursor;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -52,11 +51,10 @@ public final class FirstStatesReader {
     }
     return source
         .countedEnd()
-        .<FirstStates>thenCompose(
-            end -> {
-              StatesCursor first = StatesCursor.before(source.scope(), end);
-              return first == null ? waitingAt(from) : read(first);
-            });
+        .<FirstStates>thenCompose(end -> {
+          StatesCursor first = StatesCursor.before(source.scope(), end);
+          return first == null ? waitingAt(from) : read(first);
+        });
   }
 
   private static CompletionStage<FirstStates> waitingAt(String cursor) {
@@ -67,8 +65,7 @@ public final class FirstStatesReader {
     // Fails now, and not after all states, if the events that follow them are gone.
     return source
         .rows(from.events(), 1)
-        .<FirstStates>thenCompose(
-            _ -> source.<FirstStates>withReplicas(all -> read(all, from)));
+        .<FirstStates>thenCompose(_ -> source.<FirstStates>withReplicas(all -> read(all, from)));
   }
 
   private CompletionStage<FirstStates> read(List<FeedReplica> all, StatesCursor from) {
@@ -79,16 +76,15 @@ public final class FirstStatesReader {
     String afterAll =
         from.replica() + 1 < all.size() ? from.nextReplica().text() : from.events().text();
     return CompletableFuture.supplyAsync(() -> keys(replica, from), replica.blocking())
-        .<FirstStates>thenCompose(
-            keys ->
-                typesElsewhere(replica, keys)
-                    .thenApplyAsync(
-                        elsewhere -> {
-                          FirstStates page = fold(replica, from, keys, elsewhere, afterAll);
-                          replica.requireConfirmed();
-                          return page;
-                        },
-                        replica.blocking()));
+        .<FirstStates>thenCompose(keys ->
+            typesElsewhere(replica, keys)
+                .thenApplyAsync(
+                    elsewhere -> {
+                      FirstStates page = fold(replica, from, keys, elsewhere, afterAll);
+                      replica.requireConfirmed();
+                      return page;
+                    },
+                    replica.blocking()));
   }
 
   /**

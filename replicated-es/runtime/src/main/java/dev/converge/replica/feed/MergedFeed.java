@@ -1,11 +1,10 @@
 package dev.converge.replica.feed;
 
-import dev.converge.pekko.HistoryGivenUpException;
-import dev.converge.replica.Partitions;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.HistoryGivenUpException;
 import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.replica.Partitions;
 import dev.converge.replica.feed.rows.FeedPartition;
 import dev.converge.replica.feed.rows.FeedScope;
 import dev.converge.replica.feed.rows.LowestFinalTime;
@@ -79,14 +78,12 @@ public final class MergedFeed implements FeedSource {
   /** Reads from all partitions, and fails unless this process still owns their journals. */
   private <T> CompletionStage<T> withConfirmed(
       Function<List<FeedMember>, CompletionStage<T>> read) {
-    return members.<T>withAll(
-        all ->
-            read.apply(all)
-                .<T>thenApply(
-                    result -> {
-                      all.forEach(member -> member.feed().requireConfirmed());
-                      return result;
-                    }));
+    return members.<T>withAll(all ->
+        read.apply(all)
+            .<T>thenApply(result -> {
+              all.forEach(member -> member.feed().requireConfirmed());
+              return result;
+            }));
   }
 
   private CompletionStage<FeedCursor> endOf(List<FeedMember> all) {

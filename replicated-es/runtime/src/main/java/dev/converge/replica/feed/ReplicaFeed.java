@@ -1,32 +1,31 @@
 package dev.converge.replica.feed;
 
-import dev.converge.pekko.EntityType;
-import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.HistoryGivenUpException;
-import dev.converge.pekko.NodeClock;
-import dev.converge.replica.NodeParts;
-
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.internal.membership.Lineage;
-import dev.converge.replica.feed.FeedPageBuilder.Known;
-import dev.converge.replica.feed.FeedPageBuilder.Lookup;
+import dev.converge.entity.internal.types.Keys;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.HistoryGivenUpException;
+import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.TypesStatus.Difference;
+import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.replica.NodeParts;
 import dev.converge.replica.entity.EntityRuntime;
 import dev.converge.replica.entity.FinalStates;
 import dev.converge.replica.entity.LocalRef;
 import dev.converge.replica.entity.Outcomes;
 import dev.converge.replica.entity.repair.EntityMaintenance;
+import dev.converge.replica.feed.FeedPageBuilder.Known;
+import dev.converge.replica.feed.FeedPageBuilder.Lookup;
 import dev.converge.replica.feed.rows.EventIndex;
-import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.replica.feed.rows.FeedScope;
 import dev.converge.replica.feed.rows.FinalRows;
 import dev.converge.replica.feed.rows.LowestFinalTime;
 import dev.converge.replica.feed.rows.MergedRows;
 import dev.converge.replica.feed.rows.ShortCursors;
 import dev.converge.replica.replication.ReplicaState.Frontier;
-import dev.converge.entity.internal.types.Keys;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -132,11 +131,10 @@ public final class ReplicaFeed implements FeedSource, FeedReplica, LowestFinalTi
     Lineage lineage = parts.log().lineage();
     FeedCursor whole =
         ShortCursors.expand(from, lineage)
-            .orElseThrow(
-                () ->
-                    new EntityUnavailableException(
-                        "the feed cursor names a replica that this node does not know yet; retry, or use another node",
-                        null));
+            .orElseThrow(() ->
+                new EntityUnavailableException(
+                    "the feed cursor names a replica that this node does not know yet; retry, or use another node",
+                    null));
     return rows.page(whole, frontier.finalTime(), frontier.floor(), limit)
         .withCursors(cursor -> ShortCursors.shorten(cursor, lineage));
   }
@@ -212,11 +210,10 @@ public final class ReplicaFeed implements FeedSource, FeedReplica, LowestFinalTi
       String type, String key, List<Dot> events, boolean needsStates) {
     EntityType<?, ?, ?> hosted = Objects.requireNonNull(types.get(type));
     return known(hosted, key, events, needsStates)
-        .<Lookup>thenApply(
-            known -> {
-              requireConfirmed();
-              return known;
-            });
+        .<Lookup>thenApply(known -> {
+          requireConfirmed();
+          return known;
+        });
   }
 
   private <C, E, S> CompletionStage<Known> known(

@@ -1,6 +1,4 @@
-/**
- * Builds the pages of the feed from the final rows of one or several partitions.
- */
+/** Builds the pages of the feed from the final rows of one or several partitions. */
 @NullMarked
 package dev.converge.replica.feed;
 

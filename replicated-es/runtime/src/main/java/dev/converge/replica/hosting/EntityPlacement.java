@@ -1,5 +1,6 @@
 package dev.converge.replica.hosting;
 
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
@@ -8,10 +9,8 @@ import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.RunOptions;
-import dev.converge.replica.Partitions;
-
-import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.batch.Batch;
+import dev.converge.replica.Partitions;
 import dev.converge.replica.entity.LocalBatch;
 import dev.converge.replica.threads.Backlog;
 import java.util.List;

@@ -1,6 +1,11 @@
 package dev.converge.replica.hosting;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.entity.internal.StateHash;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Erasure;
@@ -8,18 +13,12 @@ import dev.converge.pekko.FinalHooks;
 import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
-
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
-import dev.converge.crdt.clock.Dot;
-import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.replica.entity.LocalRef;
 import dev.converge.replica.entity.SessionWait;
 import dev.converge.replica.entity.StateReader;
 import dev.converge.replica.entity.hooks.HookControl;
 import dev.converge.replica.entity.hooks.HookProgress;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -58,11 +57,10 @@ public record LocalView(PartitionEntities entities) implements PartitionView {
 
   @Override
   public CompletionStage<List<String>> conflicted() {
-    return Failures.attempt(
-        () -> {
-          LocalRef.requireConfirmed(entities.log());
-          return completedFuture(List.copyOf(entities.hosting().conflicted()));
-        });
+    return Failures.attempt(() -> {
+      LocalRef.requireConfirmed(entities.log());
+      return completedFuture(List.copyOf(entities.hosting().conflicted()));
+    });
   }
 
   @Override

@@ -1,9 +1,8 @@
 package dev.converge.replica.hosting;
 
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.FinalHooks;
-
-import dev.converge.entity.internal.types.Keys;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

@@ -1,5 +1,13 @@
 package dev.converge.replica.hosting;
 
+import com.typesafe.config.Config;
+import dev.converge.crdt.clock.CausalContext;
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.event.OriginId;
+import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntitiesStatus;
 import dev.converge.pekko.EntityType;
@@ -11,14 +19,6 @@ import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.TypesStatus;
 import dev.converge.replica.NodeParts;
-import dev.converge.replica.lifecycle.Replication;
-
-import com.typesafe.config.Config;
-import dev.converge.crdt.clock.CausalContext;
-import dev.converge.crdt.clock.Dot;
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.event.OriginId;
 import dev.converge.replica.entity.BatchRecovery;
 import dev.converge.replica.entity.EntityRuntime;
 import dev.converge.replica.entity.LocalBatch;
@@ -27,12 +27,11 @@ import dev.converge.replica.entity.hooks.HookGroups;
 import dev.converge.replica.entity.repair.EntityMaintenance;
 import dev.converge.replica.entity.repair.MigrationCheck;
 import dev.converge.replica.journal.ReplicaLog;
+import dev.converge.replica.lifecycle.Replication;
 import dev.converge.replica.partition.PartitionId;
 import dev.converge.replica.replication.LostWrite;
 import dev.converge.replica.threads.Backlog;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.EventRecord;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -139,11 +138,10 @@ public final class PartitionEntities implements EntityPlacement {
       String from = last;
       List<String> keys = read(() -> parts.rows().keys(type.key(prefix), from, wanted));
       keys.stream()
-          .filter(
-              key ->
-                  withErased
-                      || (!parts.log().isErased(key)
-                          && read(() -> hosting.stateReader().exists(type, key))))
+          .filter(key ->
+              withErased
+                  || (!parts.log().isErased(key)
+                      && read(() -> hosting.stateReader().exists(type, key))))
           .map(Keys::idOf)
           .forEach(ids::add);
       if (keys.size() < wanted) {
@@ -163,14 +161,13 @@ public final class PartitionEntities implements EntityPlacement {
   CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id, String node) {
     // Each description of a repair ends with the name of its source.
     return care.repair(type, id, partition.replicaName(node))
-        .thenApply(
-            report ->
-                new RepairReport(
-                    report.type(),
-                    report.id(),
-                    report.checked(),
-                    report.repaired().stream().map(partition::nodeName).toList(),
-                    report.lost()));
+        .thenApply(report ->
+            new RepairReport(
+                report.type(),
+                report.id(),
+                report.checked(),
+                report.repaired().stream().map(partition::nodeName).toList(),
+                report.lost()));
   }
 
   /** See {@link Entities#types}. */
@@ -178,10 +175,9 @@ public final class PartitionEntities implements EntityPlacement {
     TypesStatus status = care.types();
     return new TypesStatus(
         status.differences().stream()
-            .map(
-                one ->
-                    new TypesStatus.Difference(
-                        one.type(), partition.nodeName(one.node()), one.here(), one.there()))
+            .map(one ->
+                new TypesStatus.Difference(
+                    one.type(), partition.nodeName(one.node()), one.here(), one.there()))
             .toList(),
         status.incompatible());
   }
@@ -192,14 +188,13 @@ public final class PartitionEntities implements EntityPlacement {
     Map<String, String> differing = new TreeMap<>();
     status
         .differing()
-        .forEach(
-            (entityAtPeer, evidence) -> {
-              String peer =
-                  entityAtPeer.substring(entityAtPeer.lastIndexOf(AT_PEER) + AT_PEER.length());
-              differing.put(
-                  partition.nodeName(entityAtPeer),
-                  evidence.replace(" " + peer + " ", " " + partition.nodeName(peer) + " "));
-            });
+        .forEach((entityAtPeer, evidence) -> {
+          String peer =
+              entityAtPeer.substring(entityAtPeer.lastIndexOf(AT_PEER) + AT_PEER.length());
+          differing.put(
+              partition.nodeName(entityAtPeer),
+              evidence.replace(" " + peer + " ", " " + partition.nodeName(peer) + " "));
+        });
     care.forEachFinding(
         (finding, entity) -> differing.merge(entity, finding, (one, other) -> one + ". " + other));
     return new EntitiesStatus(

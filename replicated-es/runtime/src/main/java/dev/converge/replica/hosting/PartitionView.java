@@ -1,5 +1,6 @@
 package dev.converge.replica.hosting;
 
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.entity.internal.StateHash;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
@@ -8,8 +9,6 @@ import dev.converge.pekko.FinalHooks;
 import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
-
-import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.replica.threads.Failures;
 import java.time.Duration;
 import java.util.Collections;

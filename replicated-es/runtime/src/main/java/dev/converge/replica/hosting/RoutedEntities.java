@@ -1,5 +1,6 @@
 package dev.converge.replica.hosting;
 
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.FinalFeed;
@@ -8,8 +9,6 @@ import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.replica.Partition;
 import dev.converge.replica.Partitions;
-
-import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.replica.entity.EntityRoute;
 import dev.converge.replica.entity.LocalBatch;
 import dev.converge.replica.entity.RoutedRef;
@@ -76,7 +75,8 @@ public final class RoutedEntities implements EntityPlacement {
     }
   }
 
-  public static RoutedEntities over(Partitions partitions, FinalFeed feed, Duration reopeningLimit) {
+  public static RoutedEntities over(
+      Partitions partitions, FinalFeed feed, Duration reopeningLimit) {
     ReplicaNames names = new ReplicaNames(List.of(), partitions.layout().count());
     return new RoutedEntities(partitions, feed, reopeningLimit, names, false).started();
   }
@@ -105,12 +105,11 @@ public final class RoutedEntities implements EntityPlacement {
     entities.names().shareWith(names);
     attach(entities);
     route.opened(entities.hosting());
-    partition.onClose(
-        () -> {
-          entities.closing();
-          route.closed(entities.hosting());
-          detach(entities);
-        });
+    partition.onClose(() -> {
+      entities.closing();
+      route.closed(entities.hosting());
+      detach(entities);
+    });
   }
 
   private synchronized void attach(PartitionEntities entities) {
@@ -223,16 +222,15 @@ public final class RoutedEntities implements EntityPlacement {
     }
     return own(partition.get())
         .compareNext()
-        .thenCompose(
-            key -> {
-              if (key.isEmpty()) {
-                comparing.compareAndSet(number, next);
-                if (next != 0) {
-                  return compareNext();
-                }
-              }
-              return CompletableFuture.completedFuture(key);
-            });
+        .thenCompose(key -> {
+          if (key.isEmpty()) {
+            comparing.compareAndSet(number, next);
+            if (next != 0) {
+              return compareNext();
+            }
+          }
+          return CompletableFuture.completedFuture(key);
+        });
   }
 
   @Override

@@ -1,6 +1,4 @@
-/**
- * Finds an entity's partition among those of this node.
- */
+/** Finds an entity's partition among those of this node. */
 @NullMarked
 package dev.converge.replica.hosting;
 

@@ -141,15 +141,14 @@ public final class ActorBackup implements BackupPart {
       journal
           .connections()
           .writing()
-          .transaction(
-              connection -> {
-                for (Table table : ActorDataTransfer.TABLES) {
-                  Statements.update(
-                      connection,
-                      "DELETE FROM \"%s\" WHERE %s".formatted(table.name(), table.condition()));
-                }
-                return 0;
-              });
+          .transaction(connection -> {
+            for (Table table : ActorDataTransfer.TABLES) {
+              Statements.update(
+                  connection,
+                  "DELETE FROM \"%s\" WHERE %s".formatted(table.name(), table.condition()));
+            }
+            return 0;
+          });
     } catch (SQLException e) {
       throw failure("restore", e);
     }

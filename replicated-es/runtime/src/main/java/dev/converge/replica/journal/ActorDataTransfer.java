@@ -27,8 +27,9 @@ public final class ActorDataTransfer {
     /** Returns the query for a page: of an actor, after a sequence number, with a limit. */
     String select() {
       return """
-          SELECT %s FROM "%s" WHERE "persistence_id" = ? AND "sequence_number" > ? AND %s
-          ORDER BY "persistence_id", "sequence_number" LIMIT ?"""
+      SELECT %s FROM "%s" WHERE "persistence_id" = ? AND "sequence_number" > ? AND %s
+      ORDER BY "persistence_id", "sequence_number" LIMIT ?\
+      """
           .formatted(columnList(), name, condition);
     }
 
@@ -97,20 +98,19 @@ public final class ActorDataTransfer {
         target
             .connections()
             .writing()
-            .transaction(
-                to -> {
-                  if (!actors.isEmpty()) {
-                    actors.removeAll(actorsIn(to));
-                  }
-                  for (Table table : TABLES) {
-                    copy(table, actors, from, to);
-                  }
-                  return Statements.update(
-                      to,
-                      "INSERT INTO \"converge_state\" (\"name\", \"content\") VALUES (?, ?)",
-                      mark,
-                      new byte[] {1});
-                });
+            .transaction(to -> {
+              if (!actors.isEmpty()) {
+                actors.removeAll(actorsIn(to));
+              }
+              for (Table table : TABLES) {
+                copy(table, actors, from, to);
+              }
+              return Statements.update(
+                  to,
+                  "INSERT INTO \"converge_state\" (\"name\", \"content\") VALUES (?, ?)",
+                  mark,
+                  new byte[] {1});
+            });
       } catch (SQLException e) {
         throw new JournalException(
             "cannot copy the persistent actors of %s to the new journal: %s; start the node again, or remove that attic to give up its data"

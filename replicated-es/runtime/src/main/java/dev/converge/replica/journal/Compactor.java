@@ -3,6 +3,7 @@ package dev.converge.replica.journal;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.internal.frontier.Retention;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.journal.database.Statements;
 import dev.converge.replica.journal.database.WriteAccess;
 import dev.converge.replica.journal.history.CompactionReport;
@@ -16,7 +17,6 @@ import dev.converge.replica.journal.row.RowKind;
 import dev.converge.replica.journal.row.Snapshot;
 import dev.converge.replica.journal.write.Job;
 import dev.converge.replica.logging.Loggers;
-import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.wire.ConvergeSerializer;
 import dev.converge.replica.wire.LogRow;
 import java.sql.Connection;
@@ -317,16 +317,14 @@ final class Compactor {
   /** Removes rows of entities in one transaction. */
   void delete(Map<String, List<Key>> rows) throws SQLException {
     Map<String, Set<Long>> positions = new TreeMap<>();
-    rows.forEach(
-        (id, keys) ->
-            positions.put(id, keys.stream().map(Key::position).collect(Collectors.toSet())));
-    writing.transaction(
-        connection -> {
-          for (Map.Entry<String, Set<Long>> entity : positions.entrySet()) {
-            EntityRuns.remove(connection, entity.getKey(), entity.getValue());
-          }
-          return delete(connection, rows.values().stream().flatMap(List::stream).toList());
-        });
+    rows.forEach((id, keys) ->
+        positions.put(id, keys.stream().map(Key::position).collect(Collectors.toSet())));
+    writing.transaction(connection -> {
+      for (Map.Entry<String, Set<Long>> entity : positions.entrySet()) {
+        EntityRuns.remove(connection, entity.getKey(), entity.getValue());
+      }
+      return delete(connection, rows.values().stream().flatMap(List::stream).toList());
+    });
     positions.forEach(index::remove);
   }
 

@@ -1,9 +1,9 @@
 package dev.converge.replica.journal;
 
-import dev.converge.replica.journal.database.SetupException;
-import dev.converge.replica.journal.database.SqliteBackend;
 import dev.converge.entity.internal.platform.DurableFiles;
 import dev.converge.entity.internal.platform.PrivateFiles;
+import dev.converge.replica.journal.database.SetupException;
+import dev.converge.replica.journal.database.SqliteBackend;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -103,12 +103,11 @@ final class Eraser implements AutoCloseable {
    * contents.
    */
   private void erase(String key) throws SQLException {
-    writing.transaction(
-        connection -> {
-          MarkSql.erase(connection, key);
-          return Statements.update(
-              connection, "DELETE FROM \"snapshot\" WHERE \"persistence_id\" = ?", key);
-        });
+    writing.transaction(connection -> {
+      MarkSql.erase(connection, key);
+      return Statements.update(
+          connection, "DELETE FROM \"snapshot\" WHERE \"persistence_id\" = ?", key);
+    });
     long next = 1;
     while (true) {
       // Reads already hide the contents of an erased entity.
@@ -138,11 +137,10 @@ final class Eraser implements AutoCloseable {
   }
 
   private void reach(String key, Stage stage) throws SQLException {
-    writing.transaction(
-        connection -> {
-          ErasedEntities.write(connection, key, stage);
-          return key;
-        });
+    writing.transaction(connection -> {
+      ErasedEntities.write(connection, key, stage);
+      return key;
+    });
     erased.reached(key, stage);
   }
 

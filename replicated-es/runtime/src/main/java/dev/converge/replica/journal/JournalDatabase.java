@@ -8,6 +8,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.frontier.Promise;
 import dev.converge.engine.internal.frontier.Retention;
 import dev.converge.engine.internal.membership.Lineage;
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.journal.database.Backend;
 import dev.converge.replica.journal.database.FileScrubber;
 import dev.converge.replica.journal.database.SpaceReclaimer;
@@ -35,7 +36,6 @@ import dev.converge.replica.journal.write.Job;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.memory.MemoryBudget;
 import dev.converge.replica.partition.PartitionLayout;
-import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
 import java.nio.file.Path;
@@ -273,11 +273,10 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     try {
       WriteAccess writing = connections.writing();
       int next = replicas.numberOf(writing, successor);
-      writing.transaction(
-          connection -> {
-            first.run(connection);
-            return HandOver.run(connection, replicas.numberOf(self), next, states, renamed);
-          });
+      writing.transaction(connection -> {
+        first.run(connection);
+        return HandOver.run(connection, replicas.numberOf(self), next, states, renamed);
+      });
     } catch (SQLException e) {
       throw new JournalException(
           "cannot continue " + self + " as " + successor + ": " + e.getMessage(), e);

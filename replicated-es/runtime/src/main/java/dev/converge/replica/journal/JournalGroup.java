@@ -50,11 +50,7 @@ public final class JournalGroup implements AutoCloseable {
 
   /** Creates a group whose journals date their snapshots by {@code wallMillis}. */
   public JournalGroup(PartitionLayout layout, LongSupplier wallMillis) {
-    this(
-        layout,
-        new Claims((_, _) -> {}, /* isExclusive= */ true),
-        System::nanoTime,
-        wallMillis);
+    this(layout, new Claims((_, _) -> {}, /* isExclusive= */ true), System::nanoTime, wallMillis);
   }
 
   /**

@@ -4,9 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.function.BooleanSupplier;
 
-/**
- * An additional condition for owning a journal.
- */
+/** An additional condition for owning a journal. */
 public interface JournalLease {
   /**
    * Checks the lease in the transaction of a claim, while the journal's head row is locked.

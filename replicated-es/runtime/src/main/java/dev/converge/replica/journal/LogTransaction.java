@@ -2,6 +2,7 @@ package dev.converge.replica.journal;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.internal.membership.Lineage;
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.journal.database.Rollback;
 import dev.converge.replica.journal.database.Statements;
 import dev.converge.replica.journal.database.Timeline;
@@ -22,7 +23,6 @@ import dev.converge.replica.journal.write.Job;
 import dev.converge.replica.journal.write.LogHead;
 import dev.converge.replica.journal.write.LogInserts;
 import dev.converge.replica.logging.Loggers;
-import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.wire.LogRow;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -185,14 +185,13 @@ final class LogTransaction {
     String found = timeline;
     Claim claim =
         new WriteAccess(writing.turns(), writing.source(), database.ownership()::claim)
-            .transaction(
-                connection -> {
-                  HeadRow row = HeadRow.read(connection, HeadRow.SELECT);
-                  erased.read(connection);
-                  MarkSql.eraseLeft(connection);
-                  EntityPositions.behind(connection, row.indexedTo(), index::add);
-                  return new Claim(row.commits(), row.complete(connection, self, replicas), found);
-                });
+            .transaction(connection -> {
+              HeadRow row = HeadRow.read(connection, HeadRow.SELECT);
+              erased.read(connection);
+              MarkSql.eraseLeft(connection);
+              EntityPositions.behind(connection, row.indexedTo(), index::add);
+              return new Claim(row.commits(), row.complete(connection, self, replicas), found);
+            });
     return new LogTransaction(database, replicas, reader, index, erased, claim);
   }
 

@@ -78,20 +78,19 @@ final class MessageRows {
    * number is never given again.
    */
   void delete(String persistenceId, long to) throws SQLException {
-    writing.transaction(
-        connection -> {
-          Statements.update(
-              connection,
-              "UPDATE \"message_log\" SET \"deleted\" = TRUE WHERE \"persistence_id\" = ?"
-                  + " AND \"sequence_number\" <= ?",
-              persistenceId,
-              to);
-          return Statements.update(
-              connection,
-              "DELETE FROM \"message_log\" WHERE \"persistence_id\" = ? AND \"sequence_number\" < ?"
-                  + " AND \"deleted\"",
-              persistenceId,
-              highest(connection, persistenceId));
-        });
+    writing.transaction(connection -> {
+      Statements.update(
+          connection,
+          "UPDATE \"message_log\" SET \"deleted\" = TRUE WHERE \"persistence_id\" = ?"
+              + " AND \"sequence_number\" <= ?",
+          persistenceId,
+          to);
+      return Statements.update(
+          connection,
+          "DELETE FROM \"message_log\" WHERE \"persistence_id\" = ? AND \"sequence_number\" < ?"
+              + " AND \"deleted\"",
+          persistenceId,
+          highest(connection, persistenceId));
+    });
   }
 }

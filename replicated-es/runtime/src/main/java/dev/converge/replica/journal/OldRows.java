@@ -62,15 +62,14 @@ final class OldRows {
   private List<StoredRow> oldRows(ReplicaId origin, long after, int limit, Retention retention)
       throws SQLException {
     return reader.logKeys(origin, after, limit).stream()
-        .takeWhile(
-            row ->
-                retention.mayLeaveJournal(
-                    origin,
-                    row.lsn(),
-                    row.kind() == RowKind.EVENT.code()
-                        ? HybridTimestamp.ofPacked(row.time())
-                        : HybridTimestamp.ZERO,
-                    true))
+        .takeWhile(row ->
+            retention.mayLeaveJournal(
+                origin,
+                row.lsn(),
+                row.kind() == RowKind.EVENT.code()
+                    ? HybridTimestamp.ofPacked(row.time())
+                    : HybridTimestamp.ZERO,
+                true))
         .toList();
   }
 

@@ -83,59 +83,55 @@ public final class ReplicaLogJournal extends AsyncWriteJournal {
     }
     Write write = new Write(message.persistenceId(), rows, new CompletableFuture<>());
     return database
-        .thenCompose(
-            opened -> {
-              opened.commits().submit(write);
-              return write.done();
-            })
-        .handle(
-            (_, error) -> {
-              if (error == null) {
-                return Optional.<Exception>empty();
-              }
-              Throwable cause = Failures.cause(error);
-              if (cause instanceof FencedException fenced) {
-                return Optional.of(fenced);
-              }
-              throw new CompletionException(cause);
-            });
+        .thenCompose(opened -> {
+          opened.commits().submit(write);
+          return write.done();
+        })
+        .handle((_, error) -> {
+          if (error == null) {
+            return Optional.<Exception>empty();
+          }
+          Throwable cause = Failures.cause(error);
+          if (cause instanceof FencedException fenced) {
+            return Optional.of(fenced);
+          }
+          throw new CompletionException(cause);
+        });
   }
 
   @Override
   public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long to) {
-    return run(
-        opened -> {
-          if (opened.reader().highest(persistenceId) > 0) {
-            throw new JournalException(
-                "the events of the replicated entity "
-                    + persistenceId
-                    + " cannot be deleted by its actor: compaction removes them once no replica"
-                    + " needs them",
-                null);
-          }
-          opened.messages().delete(persistenceId, to);
-        });
+    return run(opened -> {
+      if (opened.reader().highest(persistenceId) > 0) {
+        throw new JournalException(
+            "the events of the replicated entity "
+                + persistenceId
+                + " cannot be deleted by its actor: compaction removes them once no replica"
+                + " needs them",
+            null);
+      }
+      opened.messages().delete(persistenceId, to);
+    });
   }
 
   @Override
   public Future<Void> doAsyncReplayMessages(
       String persistenceId, long from, long to, long max, Consumer<PersistentRepr> consumer) {
-    return run(
-        opened -> {
-          long next = from;
-          long left = max;
-          while (left > 0 && next <= to) {
-            List<StoredRow> page = page(opened, persistenceId, next, to, left);
-            for (StoredRow row : page) {
-              consumer.accept(message(row));
-              next = row.position() + 1;
-            }
-            if (page.isEmpty()) {
-              break;
-            }
-            left -= page.size();
-          }
-        });
+    return run(opened -> {
+      long next = from;
+      long left = max;
+      while (left > 0 && next <= to) {
+        List<StoredRow> page = page(opened, persistenceId, next, to, left);
+        for (StoredRow row : page) {
+          consumer.accept(message(row));
+          next = row.position() + 1;
+        }
+        if (page.isEmpty()) {
+          break;
+        }
+        left -= page.size();
+      }
+    });
   }
 
   private static List<StoredRow> page(

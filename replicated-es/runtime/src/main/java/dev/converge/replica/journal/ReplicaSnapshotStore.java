@@ -50,35 +50,34 @@ public final class ReplicaSnapshotStore extends SnapshotStore {
   @Override
   public Future<Optional<SelectedSnapshot>> doLoadAsync(
       String persistenceId, SnapshotSelectionCriteria criteria) {
-    return call(
-        opened -> {
-          long to = criteria.maxSequenceNr();
-          DamagedRowException damage = null;
-          while (true) {
-            try {
-              Snapshot found =
-                  opened
-                      .snapshots()
-                      .newest(
-                          persistenceId,
-                          criteria.minSequenceNr(),
-                          to,
-                          criteria.minTimestamp(),
-                          criteria.maxTimestamp());
-              if (found == null && damage != null) {
-                throw damage;
-              }
-              return Optional.ofNullable(found).map(this::selected);
-            } catch (DamagedRowException e) {
-              if (e == damage) {
-                throw e;
-              }
-              LOG.warn("falling back to an older snapshot: {}", e.getMessage());
-              damage = e;
-              to = e.position() - 1;
-            }
+    return call(opened -> {
+      long to = criteria.maxSequenceNr();
+      DamagedRowException damage = null;
+      while (true) {
+        try {
+          Snapshot found =
+              opened
+                  .snapshots()
+                  .newest(
+                      persistenceId,
+                      criteria.minSequenceNr(),
+                      to,
+                      criteria.minTimestamp(),
+                      criteria.maxTimestamp());
+          if (found == null && damage != null) {
+            throw damage;
           }
-        });
+          return Optional.ofNullable(found).map(this::selected);
+        } catch (DamagedRowException e) {
+          if (e == damage) {
+            throw e;
+          }
+          LOG.warn("falling back to an older snapshot: {}", e.getMessage());
+          damage = e;
+          to = e.position() - 1;
+        }
+      }
+    });
   }
 
   private SelectedSnapshot selected(Snapshot snapshot) {
@@ -99,16 +98,15 @@ public final class ReplicaSnapshotStore extends SnapshotStore {
   @Override
   public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object state) {
     return FutureConverters.asScala(
-        database.thenCompose(
-            opened -> {
-              try {
-                CompletableFuture<Void> done = new CompletableFuture<>();
-                opened.commits().submit(new Job.Save(snapshot(metadata, state), done));
-                return done;
-              } catch (RuntimeException e) { // it cannot be serialised
-                return CompletableFuture.failedFuture(e);
-              }
-            }));
+        database.thenCompose(opened -> {
+          try {
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            opened.commits().submit(new Job.Save(snapshot(metadata, state), done));
+            return done;
+          } catch (RuntimeException e) { // it cannot be serialised
+            return CompletableFuture.failedFuture(e);
+          }
+        }));
   }
 
   private Snapshot snapshot(SnapshotMetadata metadata, Object state) {
@@ -152,11 +150,10 @@ public final class ReplicaSnapshotStore extends SnapshotStore {
   @SuppressWarnings("NullAway") // null is the only value of Void
   private Future<Void> delete(
       String persistenceId, long from, long to, long fromTime, long toTime) {
-    return call(
-        opened -> {
-          opened.snapshots().deletePlain(persistenceId, from, to, fromTime, toTime);
-          return null;
-        });
+    return call(opened -> {
+      opened.snapshots().deletePlain(persistenceId, from, to, fromTime, toTime);
+      return null;
+    });
   }
 
   /**

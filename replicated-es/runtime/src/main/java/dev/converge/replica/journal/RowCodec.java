@@ -1,9 +1,9 @@
 package dev.converge.replica.journal;
 
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.journal.row.Row;
 import dev.converge.replica.journal.row.Serialized;
-import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.wire.ConvergeSerializer;
 import dev.converge.replica.wire.LoggedEvent;
 import org.apache.pekko.actor.ActorRef;

@@ -1,6 +1,8 @@
 package dev.converge.replica.journal;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.journal.database.Statements;
 import dev.converge.replica.journal.database.WriteAccess;
 import dev.converge.replica.journal.row.DependencyCodec;
@@ -8,8 +10,6 @@ import dev.converge.replica.journal.row.EntryColumns;
 import dev.converge.replica.journal.row.ReplicaTable;
 import dev.converge.replica.journal.row.RowChecksum;
 import dev.converge.replica.journal.row.RowKind;
-import dev.converge.entity.internal.types.EventRecord;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.Erased;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LogEntry;
@@ -118,16 +118,15 @@ final class RowRepair {
     if ((old.check() == null || check != old.check()) && !isErased && !isSame(event, old)) {
       throw refused(copy, "the copy differs from the row that was written on this node");
     }
-    writing.transaction(
-        connection ->
-            Statements.update(
-                connection,
-                "UPDATE \"event_log\" SET \"event_payload\" = ?, \"after\" = ?, \"crc\" = ?"
-                    + " WHERE \"position\" = ?",
-                columns.payload(),
-                after,
-                check,
-                old.position()));
+    writing.transaction(connection ->
+        Statements.update(
+            connection,
+            "UPDATE \"event_log\" SET \"event_payload\" = ?, \"after\" = ?, \"crc\" = ?"
+                + " WHERE \"position\" = ?",
+            columns.payload(),
+            after,
+            check,
+            old.position()));
     return true;
   }
 

@@ -109,20 +109,19 @@ final class Snapshots {
    */
   void deletePlain(String persistenceId, long from, long to, long fromTime, long toTime)
       throws SQLException {
-    writing.transaction(
-        connection ->
-            Statements.update(
-                connection,
-                "DELETE FROM \"snapshot\" WHERE \"persistence_id\" = ?"
-                    + " AND \"sequence_number\" BETWEEN ? AND ? AND \"created\" BETWEEN ? AND ?"
-                    + " AND NOT (\"snapshot_ser_id\" = ? AND \"snapshot_ser_manifest\" = ?)",
-                persistenceId,
-                from,
-                to,
-                fromTime,
-                toTime,
-                ConvergeSerializer.IDENTIFIER,
-                Snapshot.ENTITY_MANIFEST));
+    writing.transaction(connection ->
+        Statements.update(
+            connection,
+            "DELETE FROM \"snapshot\" WHERE \"persistence_id\" = ?"
+                + " AND \"sequence_number\" BETWEEN ? AND ? AND \"created\" BETWEEN ? AND ?"
+                + " AND NOT (\"snapshot_ser_id\" = ? AND \"snapshot_ser_manifest\" = ?)",
+            persistenceId,
+            from,
+            to,
+            fromTime,
+            toTime,
+            ConvergeSerializer.IDENTIFIER,
+            Snapshot.ENTITY_MANIFEST));
   }
 
   private static @Nullable Snapshot newest(

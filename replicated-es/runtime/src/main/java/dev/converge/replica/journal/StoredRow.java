@@ -2,14 +2,14 @@ package dev.converge.replica.journal;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.journal.row.Columns;
 import dev.converge.replica.journal.row.DependencyCodec;
 import dev.converge.replica.journal.row.EntryColumns;
 import dev.converge.replica.journal.row.ReplicaTable;
 import dev.converge.replica.journal.row.RowChecksum;
 import dev.converge.replica.journal.row.RowKind;
-import dev.converge.entity.internal.types.EventRecord;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.Erased;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LogRow;

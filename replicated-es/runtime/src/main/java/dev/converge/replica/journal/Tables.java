@@ -118,16 +118,15 @@ public final class Tables implements AutoCloseable {
     WriteAccess writing = new WriteAccess(backend.newLock(address.flushed()), pool);
     Tables tables = new Tables(pool, writing, group.threads(), ownsGroup ? group : null);
     try {
-      tables.writing.transaction(
-          connection -> {
-            backend.unlimited(connection);
-            Statements.execute(connection, ddl);
-            if (tables.isAtServer()) {
-              Statements.execute(connection, List.of(TablesOwner.TABLE));
-              tables.owner.claim(connection);
-            }
-            return ddl.size();
-          });
+      tables.writing.transaction(connection -> {
+        backend.unlimited(connection);
+        Statements.execute(connection, ddl);
+        if (tables.isAtServer()) {
+          Statements.execute(connection, List.of(TablesOwner.TABLE));
+          tables.owner.claim(connection);
+        }
+        return ddl.size();
+      });
       return tables;
     } catch (SQLException e) {
       tables.space.close();
@@ -169,11 +168,10 @@ public final class Tables implements AutoCloseable {
    */
   public boolean takeLost(boolean isAsked) throws SQLException {
     if (isAsked && isAtServer()) {
-      read(
-          connection -> {
-            owner.look(connection);
-            return true;
-          });
+      read(connection -> {
+        owner.look(connection);
+        return true;
+      });
     }
     return owner.takeLost();
   }
@@ -197,11 +195,10 @@ public final class Tables implements AutoCloseable {
    * Runs a long read, such as a full scan, during which the server may not respond for a long time.
    */
   public <T> T readAll(Work<T> work) throws SQLException {
-    return read(
-        connection -> {
-          writing.backend().unlimited(connection);
-          return work.run(connection);
-        });
+    return read(connection -> {
+      writing.backend().unlimited(connection);
+      return work.run(connection);
+    });
   }
 
   /** Evicts the pool's connections, since the pool misses that a busy connection is dead. */

@@ -68,11 +68,10 @@ public final class TablesOwner {
   public <T> T write(Transaction<T> transaction, Tables.Work<T> work) throws SQLException {
     long[] number = {0};
     T result =
-        transaction.commit(
-            connection -> {
-              number[0] = begin(connection);
-              return work.run(connection);
-            });
+        transaction.commit(connection -> {
+          number[0] = begin(connection);
+          return work.run(connection);
+        });
     committed(number[0]);
     return result;
   }

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toSet;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.journal.database.Statements;
 import dev.converge.replica.journal.history.MarkSql;
 import dev.converge.replica.journal.index.EntityRuns;
@@ -12,7 +13,6 @@ import dev.converge.replica.journal.index.ErasedEntities;
 import dev.converge.replica.journal.row.Columns;
 import dev.converge.replica.journal.row.ReplicaTable;
 import dev.converge.replica.journal.write.LogInserts;
-import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.wire.EventRecordCodec;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -2,12 +2,12 @@ package dev.converge.replica.journal;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.journal.row.PositionedRow;
 import dev.converge.replica.journal.row.Row;
 import dev.converge.replica.journal.write.Batch;
 import dev.converge.replica.journal.write.Job;
 import dev.converge.replica.journal.write.LogHead;
-import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.wire.Erased;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;

@@ -1,17 +1,16 @@
 package dev.converge.replica.lifecycle;
 
-import dev.converge.pekko.Entities;
-
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.frontier.Retention;
+import dev.converge.entity.internal.types.Keys;
+import dev.converge.entity.internal.types.WireException;
+import dev.converge.pekko.Entities;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.journal.history.SnapshotRule;
 import dev.converge.replica.journal.history.StoredSnapshot;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.replication.ReplicaState.Frontier;
 import dev.converge.replica.snapshot.SnapshotHeader;
-import dev.converge.entity.internal.types.Keys;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LogEntry;
 import java.util.Optional;
@@ -87,10 +86,8 @@ record CompactionRule(
   private boolean isRetained(VersionVector rows, Retention retention) {
     return rows.entries().entrySet().stream()
         .flatMap(last -> log.row(last.getKey(), last.getValue()).stream())
-        .anyMatch(
-            row ->
-                row.entry() instanceof LogEntry.Event event
-                    && EventRecordCodec.timeOf(event.encoded()).compareTo(retention.keepFrom())
-                        >= 0);
+        .anyMatch(row ->
+            row.entry() instanceof LogEntry.Event event
+                && EventRecordCodec.timeOf(event.encoded()).compareTo(retention.keepFrom()) >= 0);
   }
 }

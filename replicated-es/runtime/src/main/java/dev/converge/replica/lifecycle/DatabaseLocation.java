@@ -1,13 +1,13 @@
 package dev.converge.replica.lifecycle;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.entity.internal.platform.PrivateFiles;
 import dev.converge.replica.journal.DatabaseAddress;
 import dev.converge.replica.journal.DatabaseFile;
 import dev.converge.replica.journal.FormerIncarnationName;
 import dev.converge.replica.journal.FormerSchemas;
 import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.journal.JournalGroup;
-import dev.converge.entity.internal.platform.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;

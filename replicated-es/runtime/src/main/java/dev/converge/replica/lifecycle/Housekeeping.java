@@ -1,11 +1,10 @@
 package dev.converge.replica.lifecycle;
 
-import dev.converge.pekko.Entities;
-import dev.converge.replica.SharedResources;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.frontier.Retention;
+import dev.converge.pekko.Entities;
+import dev.converge.replica.SharedResources;
 import dev.converge.replica.journal.JournalDatabase;
 import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.journal.history.CompactionReport;
@@ -95,9 +94,8 @@ public final class Housekeeping implements AutoCloseable {
     this.idlePauseMillis = STEP.toMillis() * Math.max(1, shared.layout().count() / IDLE_STEPS);
     this.archive =
         archive
-            .map(
-                folder ->
-                    new JournalArchive(folder, formerArchives, ARCHIVE_FILE_BYTES, wallMillis))
+            .map(folder ->
+                new JournalArchive(folder, formerArchives, ARCHIVE_FILE_BYTES, wallMillis))
             .orElse(null);
   }
 

@@ -9,9 +9,9 @@ import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.journal.JournalGroup;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.logging.Loggers;
-import dev.converge.replica.membership.suspension.Handover;
 import dev.converge.replica.membership.Replicas;
 import dev.converge.replica.membership.join.StoredFormatVersion;
+import dev.converge.replica.membership.suspension.Handover;
 import dev.converge.replica.partition.PartitionLayout;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -195,11 +195,9 @@ public final class ReplicaHome implements AutoCloseable {
       states.putAll(handover.states(old));
       CompletableFuture.allOf(
               states.entrySet().stream()
-                  .map(
-                      it ->
-                          copy.putState(
-                                  renamed.getOrDefault(it.getKey(), it.getKey()), it.getValue())
-                              .toCompletableFuture())
+                  .map(it ->
+                      copy.putState(renamed.getOrDefault(it.getKey(), it.getKey()), it.getValue())
+                          .toCompletableFuture())
                   .toArray(CompletableFuture<?>[]::new))
           .join();
       copy.prepareToReplace(old);

@@ -1,14 +1,14 @@
 package dev.converge.replica.lifecycle;
 
-import dev.converge.pekko.NodeClock;
-import dev.converge.replica.SharedResources;
-
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.internal.frontier.Promise;
+import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.pekko.NodeClock;
+import dev.converge.replica.SharedResources;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.membership.Replicas;
@@ -23,7 +23,6 @@ import dev.converge.replica.replication.LostWrite;
 import dev.converge.replica.replication.MembershipSide;
 import dev.converge.replica.threads.SerialExecutor;
 import dev.converge.replica.threads.TaskGroup;
-import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.wire.Forms;
 import dev.converge.replica.wire.LogRow;
 import java.security.SecureRandom;

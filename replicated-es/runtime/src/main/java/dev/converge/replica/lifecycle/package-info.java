@@ -1,6 +1,4 @@
-/**
- * Opens a replica in its database, returns it after a suspension, and does its periodic work.
- */
+/** Opens a replica in its database, returns it after a suspension, and does its periodic work. */
 @NullMarked
 package dev.converge.replica.lifecycle;
 

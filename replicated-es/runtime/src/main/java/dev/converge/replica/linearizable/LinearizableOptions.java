@@ -2,14 +2,14 @@ package dev.converge.replica.linearizable;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.internal.membership.ReplicaSet;
+import dev.converge.entity.internal.types.Keys;
+import dev.converge.entity.internal.types.ReplaceableStates;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.TypesStatus.Difference;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.replication.ReplicaState;
-import dev.converge.entity.internal.types.Keys;
-import dev.converge.entity.internal.types.ReplaceableStates;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.CborRecords;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,12 +155,11 @@ public final class LinearizableOptions {
     if (!next.equals(stored)) {
       stored = next;
       log.putState(STATE, CborRecords.write(next))
-          .whenComplete(
-              (_, error) -> {
-                if (error != null) {
-                  stored = null;
-                }
-              });
+          .whenComplete((_, error) -> {
+            if (error != null) {
+              stored = null;
+            }
+          });
     }
   }
 

@@ -1,9 +1,9 @@
 package dev.converge.replica.linearizable;
 
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.replica.entity.command.Attempt;
-import dev.converge.entity.internal.types.Keys;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

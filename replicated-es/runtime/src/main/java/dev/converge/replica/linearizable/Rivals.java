@@ -1,11 +1,10 @@
 package dev.converge.replica.linearizable;
 
-import dev.converge.replica.entity.EntityRuntime;
-import dev.converge.replica.entity.FinalReads;
-
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.replica.entity.EntityRuntime;
+import dev.converge.replica.entity.FinalReads;
 import dev.converge.replica.entity.command.LiveEntity;
 import java.time.Duration;
 import java.util.Set;

@@ -84,11 +84,10 @@ record Round(List<Run> runs, int rowsBefore) {
     }
     return Optional.of(
         runs.stream()
-            .filter(
-                it ->
-                    it.hasEvents()
-                        ? applied.contains(it.firstEvent())
-                        : finalStates.contains(it.attempt().seen()))
+            .filter(it ->
+                it.hasEvents()
+                    ? applied.contains(it.firstEvent())
+                    : finalStates.contains(it.attempt().seen()))
             .toList());
   }
 }

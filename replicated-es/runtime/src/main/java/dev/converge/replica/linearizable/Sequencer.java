@@ -1,15 +1,14 @@
 package dev.converge.replica.linearizable;
 
-import dev.converge.replica.entity.EntityMsg;
-import dev.converge.replica.entity.EntityRuntime;
-
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.replica.entity.EntityMsg;
+import dev.converge.replica.entity.EntityRuntime;
 import dev.converge.replica.entity.command.Attempt;
 import dev.converge.replica.entity.command.WaitingLimit;
 import dev.converge.replica.threads.Scheduler;
-import dev.converge.entity.internal.types.Keys;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -233,9 +232,8 @@ public final class Sequencer {
   public void close() {
     Map<String, List<QueuedCommand>> all = new HashMap<>();
     synchronized (this) {
-      lanes.forEach(
-          (key, lane) ->
-              all.put(key, Stream.concat(lane.running().stream(), lane.waiting.stream()).toList()));
+      lanes.forEach((key, lane) ->
+          all.put(key, Stream.concat(lane.running().stream(), lane.waiting.stream()).toList()));
     }
     all.forEach(
         (key, commands) -> commands.forEach(it -> it.abort(key, "the replica has stopped")));

@@ -1,23 +1,22 @@
 package dev.converge.replica.linearizable;
 
-import dev.converge.replica.entity.EntityRuntime;
-import dev.converge.replica.entity.FinalReads;
-import dev.converge.replica.entity.FinalWrite;
-import dev.converge.replica.entity.Outcomes;
-
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.replica.linearizable.Round.Run;
+import dev.converge.replica.entity.EntityRuntime;
+import dev.converge.replica.entity.FinalReads;
+import dev.converge.replica.entity.FinalWrite;
+import dev.converge.replica.entity.Outcomes;
 import dev.converge.replica.entity.command.Attempt;
 import dev.converge.replica.entity.command.LiveEntity;
 import dev.converge.replica.entity.command.WriteProgress;
+import dev.converge.replica.linearizable.Round.Run;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.threads.Backoff;
 import dev.converge.replica.threads.Failures;
 import dev.converge.replica.threads.Scheduler;
-import dev.converge.entity.internal.types.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -149,9 +148,8 @@ final class Turn {
       previous = attempt;
     }
     CompletableFuture.allOf(runs.toArray(CompletableFuture[]::new))
-        .whenComplete(
-            (_, _) ->
-                step(() -> confirm(runs.stream().map(CompletableFuture::join).toList(), rows)));
+        .whenComplete((_, _) ->
+            step(() -> confirm(runs.stream().map(CompletableFuture::join).toList(), rows)));
   }
 
   /** Records an attempt's response, and fails its command if the entity has not decided it. */
@@ -238,11 +236,10 @@ final class Turn {
             key,
             live -> live.isFinal(round.time()) ? counting(round, live) : null,
             runtime.settings().askTimeout())
-        .thenCompose(
-            known ->
-                known.isPresent()
-                    ? CompletableFuture.completedFuture(known.get())
-                    : countingInJournal(round));
+        .thenCompose(known ->
+            known.isPresent()
+                ? CompletableFuture.completedFuture(known.get())
+                : countingInJournal(round));
   }
 
   /** Returns empty if an event has left memory, because its entity was evicted. */
@@ -259,13 +256,11 @@ final class Turn {
     EntityType<?, ?, ?> type = Objects.requireNonNull(runtime.types().get(Keys.typeOf(key)));
     return new Outcomes(runtime)
         .of(type, key, round.firstEvents())
-        .thenApply(
-            found ->
-                round
-                    .confirmedBy(found.outcomes()::get)
-                    .orElseThrow(
-                        () ->
-                            new EntityUnavailableException("its event is no longer stored", null)));
+        .thenApply(found ->
+            round
+                .confirmedBy(found.outcomes()::get)
+                .orElseThrow(
+                    () -> new EntityUnavailableException("its event is no longer stored", null)));
   }
 
   private void respond(List<Run> counting) {

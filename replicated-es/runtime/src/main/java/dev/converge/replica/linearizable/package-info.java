@@ -1,6 +1,4 @@
-/**
- * Runs the commands of a linearizable entity in turns, until their outcomes are final.
- */
+/** Runs the commands of a linearizable entity in turns, until their outcomes are final. */
 @NullMarked
 package dev.converge.replica.linearizable;
 

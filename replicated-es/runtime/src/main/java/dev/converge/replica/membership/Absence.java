@@ -1,5 +1,11 @@
 package dev.converge.replica.membership;
 
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.internal.membership.JoinRecord;
+import dev.converge.engine.internal.membership.LifecycleInput;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.membership.frontier.LogSummary;
 import dev.converge.replica.membership.loss.UnconfirmedRows;
 import dev.converge.replica.membership.state.Epochs;
 import dev.converge.replica.membership.state.MembershipContext;
@@ -10,13 +16,6 @@ import dev.converge.replica.membership.suspension.Reopening;
 import dev.converge.replica.membership.suspension.Resumption;
 import dev.converge.replica.membership.suspension.SuspensionConsent;
 import dev.converge.replica.membership.suspension.WriteHold;
-
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.internal.membership.JoinRecord;
-import dev.converge.engine.internal.membership.LifecycleInput;
-import dev.converge.replica.logging.Loggers;
-import dev.converge.replica.membership.frontier.LogSummary;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

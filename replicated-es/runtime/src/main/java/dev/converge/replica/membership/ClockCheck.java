@@ -1,15 +1,14 @@
 package dev.converge.replica.membership;
 
-import dev.converge.replica.membership.state.MembershipContext;
-import dev.converge.replica.membership.state.ReplicasStatus;
-
 import dev.converge.engine.internal.membership.ReplicaSet;
-import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.clock.ClockLimit;
 import dev.converge.replica.clock.ClockLimit.Verdict;
 import dev.converge.replica.clock.ClockVote;
 import dev.converge.replica.clock.MachineClock;
 import dev.converge.replica.clock.PeerClock;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.membership.state.MembershipContext;
+import dev.converge.replica.membership.state.ReplicasStatus;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashSet;

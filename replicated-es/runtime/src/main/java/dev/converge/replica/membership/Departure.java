@@ -1,10 +1,9 @@
 package dev.converge.replica.membership;
 
-import dev.converge.replica.membership.state.Confirmations;
-import dev.converge.replica.membership.state.MembershipContext;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.replica.membership.state.Confirmations;
+import dev.converge.replica.membership.state.MembershipContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,14 +1,13 @@
 package dev.converge.replica.membership;
 
-import dev.converge.replica.membership.state.Epochs;
-import dev.converge.replica.membership.state.MembershipContext;
-import dev.converge.replica.membership.state.ReplicasStatus;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.internal.membership.Decision;
 import dev.converge.engine.internal.membership.EpochHistory;
 import dev.converge.engine.internal.membership.MembershipMessage;
 import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.membership.state.Epochs;
+import dev.converge.replica.membership.state.MembershipContext;
+import dev.converge.replica.membership.state.ReplicasStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -51,11 +50,9 @@ final class EpochAudit {
   private void send(ReplicaId peer, long epoch) {
     epochs.membership().durable().history().decisions().stream()
         .filter(decision -> decision.epoch() == epoch)
-        .forEach(
-            decision ->
-                epochs.send(
-                    peer,
-                    new MembershipMessage.Decided(new EpochHistory(null, List.of(decision)))));
+        .forEach(decision ->
+            epochs.send(
+                peer, new MembershipMessage.Decided(new EpochHistory(null, List.of(decision)))));
   }
 
   /** Records a difference, and lets the peer see it too. */
@@ -91,16 +88,15 @@ final class EpochAudit {
     }
     boolean isMinority = 2 * differing.size() >= epochs.set().voters().size();
     return differing.entrySet().stream()
-        .map(
-            it ->
-                "epoch %s%s%s: a member has run on an older copy of its data, or a retirement was forced on both sides of a network partition. Give up one side, such as the smaller: run %s"
-                    .formatted(
-                        it.getValue(),
-                        ReplicasStatus.DIVERGED,
-                        it.getKey(),
-                        isMinority
-                            ? ReplicasStatus.REJOIN_HERE
-                            : "'converge rejoin' on " + it.getKey().name()))
+        .map(it ->
+            "epoch %s%s%s: a member has run on an older copy of its data, or a retirement was forced on both sides of a network partition. Give up one side, such as the smaller: run %s"
+                .formatted(
+                    it.getValue(),
+                    ReplicasStatus.DIVERGED,
+                    it.getKey(),
+                    isMinority
+                        ? ReplicasStatus.REJOIN_HERE
+                        : "'converge rejoin' on " + it.getKey().name()))
         .toList();
   }
 }

@@ -1,6 +1,24 @@
 package dev.converge.replica.membership;
 
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.internal.membership.EpochChange;
+import dev.converge.engine.internal.membership.EpochHistory;
+import dev.converge.engine.internal.membership.JoinRecord;
+import dev.converge.engine.internal.membership.Membership;
+import dev.converge.engine.internal.membership.ReplicaLifecycle;
+import dev.converge.engine.internal.membership.ReplicaSet;
+import dev.converge.engine.internal.membership.Roster;
+import dev.converge.replica.journal.MissingData;
+import dev.converge.replica.journal.ReplicaLog;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.membership.codec.MembershipCodec;
+import dev.converge.replica.membership.codec.NodeDescription;
 import dev.converge.replica.membership.finality.MembershipRecords;
+import dev.converge.replica.membership.frontier.LogSummary;
+import dev.converge.replica.membership.frontier.PendingTails;
 import dev.converge.replica.membership.join.Admissions;
 import dev.converge.replica.membership.join.BootstrapDriver;
 import dev.converge.replica.membership.join.Joining;
@@ -22,25 +40,6 @@ import dev.converge.replica.membership.suspension.Handover;
 import dev.converge.replica.membership.suspension.Reopening;
 import dev.converge.replica.membership.suspension.Resumption;
 import dev.converge.replica.membership.suspension.SuspensionConsent;
-
-import dev.converge.crdt.clock.Dot;
-import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.internal.membership.EpochChange;
-import dev.converge.engine.internal.membership.EpochHistory;
-import dev.converge.engine.internal.membership.JoinRecord;
-import dev.converge.engine.internal.membership.Membership;
-import dev.converge.engine.internal.membership.ReplicaLifecycle;
-import dev.converge.engine.internal.membership.ReplicaSet;
-import dev.converge.engine.internal.membership.Roster;
-import dev.converge.replica.journal.MissingData;
-import dev.converge.replica.journal.ReplicaLog;
-import dev.converge.replica.logging.Loggers;
-import dev.converge.replica.membership.codec.MembershipCodec;
-import dev.converge.replica.membership.codec.NodeDescription;
-import dev.converge.replica.membership.frontier.LogSummary;
-import dev.converge.replica.membership.frontier.PendingTails;
 import dev.converge.replica.replication.ReplicaState.Frontier;
 import dev.converge.replica.wire.LogRow;
 import java.time.Duration;
@@ -230,29 +229,28 @@ final class Incarnation {
       refuseReads(JOINING, true);
     }
     new RequestHandlers(context, peers, () -> member).register();
-    context.run(
-        () -> {
-          peers.start();
-          formerWatermark.filter(_ -> stored.isPresent()).ifPresent(context.clock::observe);
-          clock.start();
-          if (lost != null && found != DiskCheck.Finding.UNSURE) {
-            losses.add(lost, true);
-          }
-          if (isResuming) {
-            lostTails.announce(formerLogs);
-          }
-          if (end.isPresent() || isDue) {
-            comeBack();
-          } else if (stored.isPresent()) {
-            formed(stored.get(), found);
-          } else if (joins) {
-            join(former);
-          } else {
-            mayHaveBeenMember = found.compareTo(DiskCheck.Finding.OLDER) >= 0;
-            form(bootstrap, former);
-          }
-          context.later(context.settings.retryInterval(), this::tick);
-        });
+    context.run(() -> {
+      peers.start();
+      formerWatermark.filter(_ -> stored.isPresent()).ifPresent(context.clock::observe);
+      clock.start();
+      if (lost != null && found != DiskCheck.Finding.UNSURE) {
+        losses.add(lost, true);
+      }
+      if (isResuming) {
+        lostTails.announce(formerLogs);
+      }
+      if (end.isPresent() || isDue) {
+        comeBack();
+      } else if (stored.isPresent()) {
+        formed(stored.get(), found);
+      } else if (joins) {
+        join(former);
+      } else {
+        mayHaveBeenMember = found.compareTo(DiskCheck.Finding.OLDER) >= 0;
+        form(bootstrap, former);
+      }
+      context.later(context.settings.retryInterval(), this::tick);
+    });
   }
 
   private void tick() {

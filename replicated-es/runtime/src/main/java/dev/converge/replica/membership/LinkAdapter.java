@@ -1,20 +1,19 @@
 package dev.converge.replica.membership;
 
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.internal.frontier.Promise;
+import dev.converge.entity.internal.types.WireException;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.membership.codec.Message;
+import dev.converge.replica.membership.codec.NodeDescription;
 import dev.converge.replica.membership.join.BootstrapDriver;
 import dev.converge.replica.membership.state.Bootstrap;
 import dev.converge.replica.membership.state.MembershipContext;
 import dev.converge.replica.membership.state.Peers;
 import dev.converge.replica.membership.state.SetName;
-
-import dev.converge.crdt.clock.Dot;
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.internal.frontier.Promise;
-import dev.converge.replica.logging.Loggers;
-import dev.converge.replica.membership.codec.Message;
-import dev.converge.replica.membership.codec.NodeDescription;
 import dev.converge.replica.replication.MembershipSide;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.Forms;
 import dev.converge.replica.wire.LogRow;
 import java.util.List;

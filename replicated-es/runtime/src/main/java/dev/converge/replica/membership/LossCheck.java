@@ -1,5 +1,12 @@
 package dev.converge.replica.membership;
 
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.internal.frontier.Promise;
+import dev.converge.engine.internal.membership.LifecycleInput;
+import dev.converge.engine.internal.membership.ReplicaLifecycle;
+import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.membership.loss.DiskCheck;
 import dev.converge.replica.membership.loss.LostEventRecovery;
 import dev.converge.replica.membership.loss.OldCopy;
@@ -9,14 +16,6 @@ import dev.converge.replica.membership.state.Epochs;
 import dev.converge.replica.membership.state.LifecycleDriver;
 import dev.converge.replica.membership.state.MembershipContext;
 import dev.converge.replica.membership.state.Peers;
-
-import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.internal.frontier.Promise;
-import dev.converge.engine.internal.membership.LifecycleInput;
-import dev.converge.engine.internal.membership.ReplicaLifecycle;
-import dev.converge.replica.logging.Loggers;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -245,14 +244,13 @@ final class LossCheck {
       return false;
     }
     TreeSet<ReplicaId> gone = new TreeSet<>(lifecycle.awaited());
-    gone.removeIf(
-        replica -> {
-          Bootstrap.Peer now = peers.met(replica.name());
-          // A later incarnation that belongs to the set may be a successor, which answers for it.
-          return now == null
-              || now.id().incarnation() <= replica.incarnation()
-              || peers.isOfSameSet(now.id());
-        });
+    gone.removeIf(replica -> {
+      Bootstrap.Peer now = peers.met(replica.name());
+      // A later incarnation that belongs to the set may be a successor, which answers for it.
+      return now == null
+          || now.id().incarnation() <= replica.incarnation()
+          || peers.isOfSameSet(now.id());
+    });
     TreeSet<ReplicaId> stay = new TreeSet<>(epochs.set().members());
     stay.removeAll(gone);
     stay.remove(context.self());

@@ -1,15 +1,14 @@
 package dev.converge.replica.membership;
 
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.internal.membership.Roster;
+import dev.converge.replica.membership.codec.NodeDescription;
 import dev.converge.replica.membership.state.Bootstrap;
 import dev.converge.replica.membership.state.Epochs;
 import dev.converge.replica.membership.state.MembershipContext;
 import dev.converge.replica.membership.state.Peers;
 import dev.converge.replica.membership.state.ReplicasStatus;
-
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.internal.membership.Roster;
-import dev.converge.replica.membership.codec.NodeDescription;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

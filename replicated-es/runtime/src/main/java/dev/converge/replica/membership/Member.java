@@ -1,8 +1,30 @@
 package dev.converge.replica.membership;
 
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.internal.frontier.Promise;
+import dev.converge.engine.internal.membership.Change;
+import dev.converge.engine.internal.membership.Decision;
+import dev.converge.engine.internal.membership.EpochChange;
+import dev.converge.engine.internal.membership.JoinRecord;
+import dev.converge.engine.internal.membership.LifecycleInput;
+import dev.converge.engine.internal.membership.Membership;
+import dev.converge.engine.internal.membership.MembershipInput;
+import dev.converge.engine.internal.membership.MembershipMessage;
+import dev.converge.engine.internal.membership.ReplicaLifecycle;
+import dev.converge.engine.internal.membership.ReplicaSet;
+import dev.converge.engine.internal.membership.Roster;
+import dev.converge.replica.clock.ClockVote;
+import dev.converge.replica.journal.ReplicaLog;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.membership.codec.NodeDescription;
 import dev.converge.replica.membership.finality.Floors;
 import dev.converge.replica.membership.finality.LogProgress;
 import dev.converge.replica.membership.finality.Participant;
+import dev.converge.replica.membership.frontier.Frontiers;
+import dev.converge.replica.membership.frontier.LogSummary;
+import dev.converge.replica.membership.frontier.PendingTails;
 import dev.converge.replica.membership.join.Admissions;
 import dev.converge.replica.membership.join.BaseFetch;
 import dev.converge.replica.membership.loss.DiskCheck;
@@ -20,29 +42,6 @@ import dev.converge.replica.membership.suspension.AutoRetirement;
 import dev.converge.replica.membership.suspension.Handover;
 import dev.converge.replica.membership.suspension.Reopening;
 import dev.converge.replica.membership.suspension.SuspensionConsent;
-
-import dev.converge.crdt.clock.Dot;
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.internal.frontier.Promise;
-import dev.converge.engine.internal.membership.Change;
-import dev.converge.engine.internal.membership.Decision;
-import dev.converge.engine.internal.membership.EpochChange;
-import dev.converge.engine.internal.membership.JoinRecord;
-import dev.converge.engine.internal.membership.LifecycleInput;
-import dev.converge.engine.internal.membership.Membership;
-import dev.converge.engine.internal.membership.MembershipInput;
-import dev.converge.engine.internal.membership.MembershipMessage;
-import dev.converge.engine.internal.membership.ReplicaLifecycle;
-import dev.converge.engine.internal.membership.ReplicaSet;
-import dev.converge.engine.internal.membership.Roster;
-import dev.converge.replica.journal.ReplicaLog;
-import dev.converge.replica.logging.Loggers;
-import dev.converge.replica.membership.codec.NodeDescription;
-import dev.converge.replica.membership.frontier.Frontiers;
-import dev.converge.replica.membership.frontier.LogSummary;
-import dev.converge.replica.membership.frontier.PendingTails;
-import dev.converge.replica.clock.ClockVote;
 import dev.converge.replica.replication.ReplicaState.Frontier;
 import dev.converge.replica.wire.LogRow;
 import java.util.ArrayList;
@@ -365,12 +364,11 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Partici
     epochs
         .roster()
         .cutOffs()
-        .forEach(
-            (log, end) -> {
-              if (end > 0 && closed.contains(log)) {
-                listener.closed(new Dot(log, end));
-              }
-            });
+        .forEach((log, end) -> {
+          if (end > 0 && closed.contains(log)) {
+            listener.closed(new Dot(log, end));
+          }
+        });
     frontiers.began(after, progress.applied());
     reopening.advance();
     proposals.began();

@@ -1,12 +1,5 @@
 package dev.converge.replica.membership;
 
-import dev.converge.replica.membership.state.Confirmations;
-import dev.converge.replica.membership.state.MembershipContext;
-import dev.converge.replica.membership.state.MembershipException;
-import dev.converge.replica.membership.state.Peers;
-import dev.converge.replica.membership.state.ReplicaPhase;
-import dev.converge.replica.membership.state.ReplicasStatus;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
@@ -14,6 +7,12 @@ import dev.converge.engine.internal.frontier.Promise;
 import dev.converge.engine.internal.membership.ReplicaSet;
 import dev.converge.engine.internal.membership.Roster;
 import dev.converge.replica.membership.codec.NodeDescription;
+import dev.converge.replica.membership.state.Confirmations;
+import dev.converge.replica.membership.state.MembershipContext;
+import dev.converge.replica.membership.state.MembershipException;
+import dev.converge.replica.membership.state.Peers;
+import dev.converge.replica.membership.state.ReplicaPhase;
+import dev.converge.replica.membership.state.ReplicasStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -106,12 +105,11 @@ final class OperatorView {
     member.set().superseded().stream()
         .map(ReplicaId::name)
         .distinct()
-        .forEach(
-            name ->
-                all.add(
-                    name
-                        + " continued as a new incarnation after a crash or a failover; its former log is closed"
-                        + " when all members are reachable or retired"));
+        .forEach(name ->
+            all.add(
+                name
+                    + " continued as a new incarnation after a crash or a failover; its former log is closed"
+                    + " when all members are reachable or retired"));
     HybridTimestamp oldest = member.progress().openEvents().oldest(finalTime);
     List<ReplicasStatus.Member> members = members(member);
     return new ReplicasStatus(
@@ -167,13 +165,12 @@ final class OperatorView {
     for (Map.Entry<ReplicaId, VersionVector> row : rows.entrySet()) {
       ReplicaId replica = row.getKey();
       Map<ReplicaId, Long> lag = new TreeMap<>();
-      known.forEach(
-          (origin, lsn) -> {
-            long missing = lsn - row.getValue().get(origin);
-            if (missing > 0) {
-              lag.put(origin, missing);
-            }
-          });
+      known.forEach((origin, lsn) -> {
+        long missing = lsn - row.getValue().get(origin);
+        if (missing > 0) {
+          lag.put(origin, missing);
+        }
+      });
       boolean isSelf = replica.equals(ownSeat);
       Promise promise = isSelf ? context.log.promise() : promises.get(replica);
       members.add(

@@ -1,15 +1,14 @@
 package dev.converge.replica.membership;
 
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.WireException;
+import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.membership.loss.LogAudit;
 import dev.converge.replica.membership.state.Epochs;
 import dev.converge.replica.membership.state.MajorityReads;
 import dev.converge.replica.membership.state.MembershipContext;
-
-import dev.converge.crdt.clock.Dot;
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.crdt.clock.VersionVector;
-import dev.converge.replica.logging.Loggers;
-import dev.converge.entity.internal.types.WireException;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;

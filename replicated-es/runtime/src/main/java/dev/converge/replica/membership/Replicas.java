@@ -1,5 +1,17 @@
 package dev.converge.replica.membership;
 
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.internal.membership.Membership;
+import dev.converge.engine.internal.membership.ReplicaLifecycle;
+import dev.converge.engine.internal.membership.ReplicaSet;
+import dev.converge.engine.internal.membership.Roster;
+import dev.converge.entity.internal.types.WireException;
+import dev.converge.replica.clock.HybridClock;
+import dev.converge.replica.journal.ReplicaLog;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.membership.codec.MembershipCodec;
 import dev.converge.replica.membership.finality.CatchUp;
 import dev.converge.replica.membership.finality.FinalityRequests;
 import dev.converge.replica.membership.finality.ReadBarrier;
@@ -12,24 +24,11 @@ import dev.converge.replica.membership.state.MembershipException;
 import dev.converge.replica.membership.state.ReplicasHost;
 import dev.converge.replica.membership.state.ReplicasSettings;
 import dev.converge.replica.membership.state.ReplicasStatus;
-
-import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.internal.membership.Membership;
-import dev.converge.engine.internal.membership.ReplicaLifecycle;
-import dev.converge.engine.internal.membership.ReplicaSet;
-import dev.converge.engine.internal.membership.Roster;
-import dev.converge.replica.journal.ReplicaLog;
-import dev.converge.replica.logging.Loggers;
-import dev.converge.replica.membership.codec.MembershipCodec;
-import dev.converge.replica.clock.HybridClock;
 import dev.converge.replica.replication.LinkSide;
 import dev.converge.replica.replication.MembershipSide;
 import dev.converge.replica.replication.ReplicaState;
 import dev.converge.replica.threads.Failures;
 import dev.converge.replica.threads.Scheduler;
-import dev.converge.entity.internal.types.WireException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -160,11 +159,10 @@ public final class Replicas implements ReplicaState {
                   context.end();
                   closed.completeExceptionally(error);
                 }));
-    return closed.exceptionally(
-        error -> {
-          LOG.debug("the replica set did not close cleanly", error);
-          return null;
-        });
+    return closed.exceptionally(error -> {
+      LOG.debug("the replica set did not close cleanly", error);
+      return null;
+    });
   }
 
   /** Fails the pending and all later requests. Call it once the loop runs no more tasks. */
@@ -423,13 +421,12 @@ public final class Replicas implements ReplicaState {
         set != null && set.voters().size() > 2
             ? majorityHolds(limit).thenCompose(_ -> catchUp(limit))
             : catchUp(limit);
-    return done.exceptionallyCompose(
-        error ->
-            CompletableFuture.failedFuture(
-                new TimeoutException(
-                    ("the backup could lack writes (" + Failures.cause(error).getMessage() + ")")
-                        + "; retry, back up another node, or accept that with"
-                        + " --possibly-incomplete (complete=false)")));
+    return done.exceptionallyCompose(error ->
+        CompletableFuture.failedFuture(
+            new TimeoutException(
+                ("the backup could lack writes (" + Failures.cause(error).getMessage() + ")")
+                    + "; retry, back up another node, or accept that with"
+                    + " --possibly-incomplete (complete=false)")));
   }
 
   /**
@@ -482,14 +479,13 @@ public final class Replicas implements ReplicaState {
             }
             now.proposals()
                 .retire(members, force, limit)
-                .whenComplete(
-                    (next, error) -> {
-                      if (error == null) {
-                        response.complete(next);
-                      } else {
-                        response.completeExceptionally(error);
-                      }
-                    });
+                .whenComplete((next, error) -> {
+                  if (error == null) {
+                    response.complete(next);
+                  } else {
+                    response.completeExceptionally(error);
+                  }
+                });
           } catch (MembershipException e) {
             response.completeExceptionally(e);
           }
@@ -615,10 +611,9 @@ public final class Replicas implements ReplicaState {
         .map(MembershipCodec::durable)
         .map(Membership::of)
         .filter(membership -> membership.set().members().size() == 1)
-        .ifPresent(
-            _ -> {
-              throw alone(log.self());
-            });
+        .ifPresent(_ -> {
+          throw alone(log.self());
+        });
     return log.putState(
         LostEventRecovery.OVER, LostEventRecovery.over(LostEventRecovery.AS_RETIRED));
   }

@@ -1,5 +1,10 @@
 package dev.converge.replica.membership;
 
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.WireException;
+import dev.converge.replica.membership.codec.JoinCodec;
+import dev.converge.replica.membership.codec.JoinCodec.Response;
 import dev.converge.replica.membership.finality.BarrierRelay;
 import dev.converge.replica.membership.finality.FinalityRequests;
 import dev.converge.replica.membership.finality.Floors;
@@ -12,12 +17,6 @@ import dev.converge.replica.membership.state.Peers;
 import dev.converge.replica.membership.suspension.AutoRetirement;
 import dev.converge.replica.membership.suspension.Reopening;
 import dev.converge.replica.membership.suspension.Resumption;
-
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.crdt.clock.VersionVector;
-import dev.converge.replica.membership.codec.JoinCodec;
-import dev.converge.replica.membership.codec.JoinCodec.Response;
-import dev.converge.entity.internal.types.WireException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -41,8 +40,7 @@ final class RequestHandlers {
   void register() {
     context.link.onAsk(MajorityReads.TOPIC, (_, _) -> held());
     context.link.onAsk(
-        ReadBarrier.TOPIC,
-        (_, body) -> ifActive(now -> ReadBarrier.respond(context, now, body)));
+        ReadBarrier.TOPIC, (_, body) -> ifActive(now -> ReadBarrier.respond(context, now, body)));
     context.link.onAsk(
         BarrierRelay.TOPIC, (_, body) -> ifActive(_ -> BarrierRelay.respond(context, body)));
     context.link.onAsk(Succession.TOPIC, (_, _) -> ifActive(this::sponsor));
@@ -70,18 +68,16 @@ final class RequestHandlers {
     context.link.onAsk(
         JoinCodec.FORMER,
         (_, body) ->
-            ifActive(
-                now ->
-                    now.admissions()
-                        .storeFormerRows(JoinCodec.readRows(body))
-                        .thenApply(held -> MajorityReads.encode(context.self(), held))));
+            ifActive(now ->
+                now.admissions()
+                    .storeFormerRows(JoinCodec.readRows(body))
+                    .thenApply(held -> MajorityReads.encode(context.self(), held))));
   }
 
   private CompletionStage<byte[]> held() {
-    return ifActive(
-        _ ->
-            CompletableFuture.completedFuture(
-                MajorityReads.encode(context.self(), context.log.held())));
+    return ifActive(_ ->
+        CompletableFuture.completedFuture(
+            MajorityReads.encode(context.self(), context.log.held())));
   }
 
   /** A replica that is about to hand over might never write the join record. */
@@ -99,11 +95,10 @@ final class RequestHandlers {
   }
 
   private CompletionStage<byte[]> tell(Consumer<Member> action) {
-    return ifActive(
-        now -> {
-          action.accept(now);
-          return CompletableFuture.completedFuture(new byte[0]);
-        });
+    return ifActive(now -> {
+      action.accept(now);
+      return CompletableFuture.completedFuture(new byte[0]);
+    });
   }
 
   private static CompletionStage<byte[]> requestWatermark(

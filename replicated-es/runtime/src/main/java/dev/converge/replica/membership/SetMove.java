@@ -1,13 +1,5 @@
 package dev.converge.replica.membership;
 
-import dev.converge.replica.membership.state.Confirmations;
-import dev.converge.replica.membership.state.Epochs;
-import dev.converge.replica.membership.state.MembershipContext;
-import dev.converge.replica.membership.state.MembershipException;
-import dev.converge.replica.membership.state.PeerSets;
-import dev.converge.replica.membership.state.ReplicasStatus;
-import dev.converge.replica.membership.state.SetName;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.internal.membership.Membership;
 import dev.converge.engine.internal.membership.ReplicaSet;
@@ -15,6 +7,13 @@ import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.membership.codec.VersionedReader;
 import dev.converge.replica.membership.codec.VersionedWriter;
+import dev.converge.replica.membership.state.Confirmations;
+import dev.converge.replica.membership.state.Epochs;
+import dev.converge.replica.membership.state.MembershipContext;
+import dev.converge.replica.membership.state.MembershipException;
+import dev.converge.replica.membership.state.PeerSets;
+import dev.converge.replica.membership.state.ReplicasStatus;
+import dev.converge.replica.membership.state.SetName;
 import dev.converge.replica.replication.LinkSide;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -219,12 +218,11 @@ final class SetMove {
     if (member.get() != null || !sets.home().exists()) {
       Set<String> blocking = sets.configuredForeign().keySet();
       sets.foreign()
-          .forEach(
-              (peer, set) -> {
-                if (blocking.contains(peer) || context.link.isReachable(peer)) {
-                  notes.add(note(peer, set, blocking.contains(peer)));
-                }
-              });
+          .forEach((peer, set) -> {
+            if (blocking.contains(peer) || context.link.isReachable(peer)) {
+              notes.add(note(peer, set, blocking.contains(peer)));
+            }
+          });
     }
     return notes;
   }

@@ -1,7 +1,6 @@
 package dev.converge.replica.migration;
 
 import dev.converge.pekko.migration.OldEvent;
-
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

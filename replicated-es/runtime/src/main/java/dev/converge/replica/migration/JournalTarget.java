@@ -8,13 +8,13 @@ import dev.converge.engine.event.ContentHash;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.internal.fold.IndexedFold;
+import dev.converge.entity.internal.StoredEvents;
+import dev.converge.entity.internal.codec.LoggedWarnings;
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.entity.internal.StoredEvents;
-import dev.converge.entity.internal.codec.LoggedWarnings;
 import dev.converge.replica.journal.JournalDatabase;
-import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
@@ -199,12 +199,11 @@ public final class JournalTarget<E, S> implements MigrationTarget<E> {
       }
       return database
           .write(type.key(id), fresh)
-          .whenComplete(
-              (_, error) -> {
-                if (error != null) {
-                  present = null; // what is stored is read again
-                }
-              })
+          .whenComplete((_, error) -> {
+            if (error != null) {
+              present = null; // what is stored is read again
+            }
+          })
           .thenApply(_ -> fresh.size());
     }
   }

@@ -1,7 +1,6 @@
 package dev.converge.replica.migration;
 
 import dev.converge.pekko.migration.OldEvent;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,13 +132,12 @@ public final class Migration<E> {
       List<MigratedEvent<E>> events = new ArrayList<>(page.size());
       for (OldEvent old : page) {
         map(mapping, old)
-            .ifPresent(
-                event ->
-                    events.add(
-                        new MigratedEvent<>(
-                            MigratedEvent.nameOf(old.persistenceId(), old.sequence()),
-                            old.writtenMillis(),
-                            event)));
+            .ifPresent(event ->
+                events.add(
+                    new MigratedEvent<>(
+                        MigratedEvent.nameOf(old.persistenceId(), old.sequence()),
+                        old.writtenMillis(),
+                        event)));
         last = old.sequence();
       }
       int appended =

@@ -1,7 +1,6 @@
 package dev.converge.replica.migration;
 
 import dev.converge.pekko.migration.OldEvent;
-
 import java.util.List;
 
 /** A source of old events. Every method may block; called by one thread at a time. */

@@ -1,9 +1,8 @@
 package dev.converge.replica.migration;
 
-import dev.converge.pekko.migration.OldEvent;
-
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
+import dev.converge.pekko.migration.OldEvent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -172,16 +171,15 @@ final class ReplicaMerge {
   }
 
   private void requireAllTaken() {
-    named.forEach(
-        (origin, sequence) -> {
-          Replica replica = replicas.get(origin);
-          if (!isTaken(origin, sequence) && (replica == null || replica.head() == null)) {
-            throw new MigrationException(
-                "no journal has event %s of %s|%s, which other replicas have seen; stop the old application, and pass the complete journal of every replica"
-                    .formatted(sequence, entity, origin),
-                null);
-          }
-        });
+    named.forEach((origin, sequence) -> {
+      Replica replica = replicas.get(origin);
+      if (!isTaken(origin, sequence) && (replica == null || replica.head() == null)) {
+        throw new MigrationException(
+            "no journal has event %s of %s|%s, which other replicas have seen; stop the old application, and pass the complete journal of every replica"
+                .formatted(sequence, entity, origin),
+            null);
+      }
+    });
     if (!coming().isEmpty()) {
       throw new MigrationException(
           "events of %s each claim to follow the other, as after one replica's journal was restored from a backup; skip the entity in an adapter"

@@ -1,8 +1,7 @@
 package dev.converge.replica.migration;
 
-import dev.converge.pekko.migration.OldEvent;
-
 import dev.converge.engine.event.OriginId;
+import dev.converge.pekko.migration.OldEvent;
 import dev.converge.replica.migration.Migration.Report;
 import java.time.Duration;
 import java.util.List;
@@ -133,13 +132,12 @@ public final class ReplicatedMigration<E> {
       for (String text : page) {
         action.accept(
             Id.of(text)
-                .orElseThrow(
-                    () ->
-                        new MigrationException(
-                            "the persistence id '"
-                                + text
-                                + "' is not TYPE|ID|REPLICA; migrate it as an ordinary entity, or exclude it by the prefix",
-                            null)));
+                .orElseThrow(() ->
+                    new MigrationException(
+                        "the persistence id '"
+                            + text
+                            + "' is not TYPE|ID|REPLICA; migrate it as an ordinary entity, or exclude it by the prefix",
+                        null)));
       }
       page = journal.persistenceIds(prefix, page.getLast(), IDS);
     }
@@ -158,9 +156,8 @@ public final class ReplicatedMigration<E> {
       return before;
     }
     Map<String, LongFunction<List<ReplicatedRow>>> pages = new TreeMap<>();
-    replicas.forEach(
-        (replica, journal) ->
-            pages.put(replica, after -> rows(journal, entity, replica, after, PAGE)));
+    replicas.forEach((replica, journal) ->
+        pages.put(replica, after -> rows(journal, entity, replica, after, PAGE)));
     ReplicaMerge merge = new ReplicaMerge(entity, pages);
     JournalTarget<E, ?> target = targets.apply(id);
     Report report = before;

@@ -157,27 +157,25 @@ final class Fetches {
    * @param sources the peers that are up
    */
   List<Request> plan(long now, Map<String, Source> sources) {
-    pending.replaceAll(
-        (peer, asked) ->
-            sources.containsKey(peer) && sources.get(peer).load().receivesRows()
-                ? new Pending(asked.wanted(), asked.timeout(), now + asked.timeout())
-                : asked);
+    pending.replaceAll((peer, asked) ->
+        sources.containsKey(peer) && sources.get(peer).load().receivesRows()
+            ? new Pending(asked.wanted(), asked.timeout(), now + asked.timeout())
+            : asked);
     pending.values().removeIf(asked -> now >= asked.until());
     Map<ReplicaId, Target> targets = targets(sources);
     wants.keySet().retainAll(targets.keySet());
     Map<String, Map<ReplicaId, PeerMessage.Range>> requests = new TreeMap<>();
     targets.forEach((origin, target) -> want(now, origin, target, sources, requests));
     List<Request> plan = new ArrayList<>();
-    requests.forEach(
-        (peer, wanted) -> {
-          int attempts = 0;
-          for (ReplicaId origin : wanted.keySet()) {
-            attempts = Math.max(attempts, wantOf(origin).attempts);
-          }
-          long timeout = pause(attempts) + roundTrip(sources, peer);
-          pending.put(peer, new Pending(wanted, timeout, now + timeout));
-          plan.add(new Request(peer, new PeerMessage.Fetch(wanted)));
-        });
+    requests.forEach((peer, wanted) -> {
+      int attempts = 0;
+      for (ReplicaId origin : wanted.keySet()) {
+        attempts = Math.max(attempts, wantOf(origin).attempts);
+      }
+      long timeout = pause(attempts) + roundTrip(sources, peer);
+      pending.put(peer, new Pending(wanted, timeout, now + timeout));
+      plan.add(new Request(peer, new PeerMessage.Fetch(wanted)));
+    });
     return plan;
   }
 
@@ -189,31 +187,27 @@ final class Fetches {
   private Map<ReplicaId, Target> targets(Map<String, Source> sources) {
     VersionVector given = receiver.given();
     Map<ReplicaId, Target> targets = new TreeMap<>();
-    sources.forEach(
-        (_, source) -> {
-          if (!given.covers(source.held())) {
-            source
-                .held()
-                .forEach(
-                    (origin, lsn) -> {
-                      if (!origin.equals(self)) {
-                        target(targets, origin, new Target(lsn, null, false));
-                      }
-                    });
-          }
-        });
-    receiver
-        .needs()
-        .forEach(
-            (origin, need) -> {
+    sources.forEach((_, source) -> {
+      if (!given.covers(source.held())) {
+        source
+            .held()
+            .forEach((origin, lsn) -> {
               if (!origin.equals(self)) {
-                target(targets, origin, new Target(need.upTo(), need.askFirst(), false));
+                target(targets, origin, new Target(lsn, null, false));
               }
             });
+      }
+    });
+    receiver
+        .needs()
+        .forEach((origin, need) -> {
+          if (!origin.equals(self)) {
+            target(targets, origin, new Target(need.upTo(), need.askFirst(), false));
+          }
+        });
     goals.values().removeIf(given::covers);
-    goals.forEach(
-        (peer, upTo) ->
-            upTo.forEach((origin, lsn) -> target(targets, origin, new Target(lsn, peer, true))));
+    goals.forEach((peer, upTo) ->
+        upTo.forEach((origin, lsn) -> target(targets, origin, new Target(lsn, peer, true))));
     return targets;
   }
 
@@ -308,12 +302,11 @@ final class Fetches {
       ReplicaId origin, long end, Target target, Want want, Map<String, Source> sources) {
     String first = target.askFirst();
     TreeSet<String> free = new TreeSet<>();
-    sources.forEach(
-        (peer, source) -> {
-          if (source.held().get(origin) > end || peer.equals(first)) {
-            free.add(peer);
-          }
-        });
+    sources.forEach((peer, source) -> {
+      if (source.held().get(origin) > end || peer.equals(first)) {
+        free.add(peer);
+      }
+    });
     free.removeAll(pending.keySet());
     if (first != null && free.contains(first) && (target.isGoal() || want.attempts == 0)) {
       return first;

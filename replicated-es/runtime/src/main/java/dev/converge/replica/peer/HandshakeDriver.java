@@ -217,17 +217,16 @@ final class HandshakeDriver {
   private void askHash(Peer peer, long lsn, long comparison, Consumer<byte[]> then) {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     questions.ask(peer.name, ROW_HASH, question(self, lsn), link.now(), HASH_LIMIT, answer);
-    answer.whenComplete(
-        (theirs, error) -> {
-          if (comparison != peer.comparison) {
-            return;
-          }
-          if (error != null) {
-            peer.peering.compareAgain();
-          } else {
-            then.accept(theirs);
-          }
-        });
+    answer.whenComplete((theirs, error) -> {
+      if (comparison != peer.comparison) {
+        return;
+      }
+      if (error != null) {
+        peer.peering.compareAgain();
+      } else {
+        then.accept(theirs);
+      }
+    });
   }
 
   /**

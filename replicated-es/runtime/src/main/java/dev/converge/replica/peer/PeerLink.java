@@ -2,15 +2,15 @@ package dev.converge.replica.peer;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.WireException;
+import dev.converge.replica.clock.PeerClock;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.replication.LinkSide;
 import dev.converge.replica.replication.MembershipSide;
-import dev.converge.replica.clock.PeerClock;
 import dev.converge.replica.replication.PeerException;
 import dev.converge.replica.threads.Scheduler;
 import dev.converge.replica.trace.WriteTraces;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.Forms;
 import dev.converge.replica.wire.Frames;
 import dev.converge.replica.wire.LogRow;
@@ -180,11 +180,10 @@ public final class PeerLink implements LinkSide, AutoCloseable {
 
   /** Runs a task on the loop that may leave work for the next tick. */
   private void input(Runnable task) {
-    loop.execute(
-        () -> {
-          ticks.soon();
-          task.run();
-        });
+    loop.execute(() -> {
+      ticks.soon();
+      task.run();
+    });
   }
 
   private void tick() {
@@ -279,12 +278,11 @@ public final class PeerLink implements LinkSide, AutoCloseable {
         waiting.decrementAndGet();
         return;
       }
-      input(
-          () -> {
-            waiting.decrementAndGet();
-            rowTraces.heard(envelope.from().name(), envelope.message());
-            machine.received(envelope);
-          });
+      input(() -> {
+        waiting.decrementAndGet();
+        rowTraces.heard(envelope.from().name(), envelope.message());
+        machine.received(envelope);
+      });
     } else {
       LOG.debug("dropping a message from {}, which is not a peer of this node", envelope.from());
     }
@@ -373,13 +371,11 @@ public final class PeerLink implements LinkSide, AutoCloseable {
     @Override
     public void store(List<LogRow> rows, Consumer<@Nullable Throwable> then) {
       log.store(rows)
-          .whenComplete(
-              (_, error) ->
-                  input(
-                      () -> {
-                        tellCommitted();
-                        then.accept(error);
-                      }));
+          .whenComplete((_, error) ->
+              input(() -> {
+                tellCommitted();
+                then.accept(error);
+              }));
     }
 
     @Override
@@ -387,12 +383,11 @@ public final class PeerLink implements LinkSide, AutoCloseable {
       synchronized (reports) {
         boolean isKnown =
             reports.stream()
-                .anyMatch(
-                    known ->
-                        known.kind() == report.kind()
-                            && known.peer().equals(report.peer())
-                            && known.origin().equals(report.origin())
-                            && known.lsn() == report.lsn());
+                .anyMatch(known ->
+                    known.kind() == report.kind()
+                        && known.peer().equals(report.peer())
+                        && known.origin().equals(report.origin())
+                        && known.lsn() == report.lsn());
         long alike = reports.stream().filter(known -> known.kind() == report.kind()).count();
         if (isKnown || alike >= REPORTS_EACH) {
           return;

@@ -119,14 +119,13 @@ final class PendingRequests {
     List<Waiting> ended = new ArrayList<>();
     waiting
         .values()
-        .removeIf(
-            asked -> {
-              boolean ends = which.test(asked);
-              if (ends) {
-                ended.add(asked);
-              }
-              return ends;
-            });
+        .removeIf(asked -> {
+          boolean ends = which.test(asked);
+          if (ends) {
+            ended.add(asked);
+          }
+          return ends;
+        });
     for (Waiting asked : ended) {
       asked.answer.completeExceptionally(
           why != null

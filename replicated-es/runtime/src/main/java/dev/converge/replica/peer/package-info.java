@@ -3,8 +3,8 @@
  * reports, and stores their logs in order. Rows that cannot come directly are requested from
  * another peer. Push, log shipping and anti-entropy are this one stream.
  *
- * <p>{@link dev.converge.replica.peer.PeerLink} is the shell. It talks to configured peers, whatever
- * the cluster's membership says of them. Below it are machines without threads or I/O:
+ * <p>{@link dev.converge.replica.peer.PeerLink} is the shell. It talks to configured peers,
+ * whatever the cluster's membership says of them. Below it are machines without threads or I/O:
  *
  * <pre>
  * LinkMachine   puts them together

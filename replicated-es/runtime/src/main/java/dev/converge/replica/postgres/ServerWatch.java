@@ -188,9 +188,8 @@ final class ServerWatch {
       reason = "their server has been replaced, or has ended them";
     } catch (SQLException e) {
       boolean isLost = isSilentForLong(e, began);
-      ended.removeIf(
-          session ->
-              !isLost || !stalled.containsKey(session) || !isStill(session, stalled.get(session)));
+      ended.removeIf(session ->
+          !isLost || !stalled.containsKey(session) || !isStill(session, stalled.get(session)));
       reason = "it does not respond";
     }
     if (!ended.isEmpty()) {

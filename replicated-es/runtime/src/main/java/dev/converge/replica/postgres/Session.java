@@ -212,11 +212,10 @@ final class Session {
 
   private void commit() throws SQLException {
     driver.clearWarnings();
-    end(
-        () -> {
-          driver.commit();
-          return null;
-        });
+    end(() -> {
+      driver.commit();
+      return null;
+    });
     requireReplicated(driver.getWarnings());
   }
 

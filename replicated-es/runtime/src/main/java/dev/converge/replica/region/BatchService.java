@@ -1,24 +1,23 @@
 package dev.converge.replica.region;
 
+import static dev.converge.replica.remote.TypeWire.generic;
+import static dev.converge.replica.remote.Wire.STRING;
+
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.RunOptions;
-import dev.converge.replica.hosting.PartitionEntities;
-
-import static dev.converge.replica.remote.TypeWire.generic;
-import static dev.converge.replica.remote.Wire.STRING;
-
 import dev.converge.pekko.batch.Batch;
 import dev.converge.pekko.batch.BatchRefusedException;
 import dev.converge.replica.entity.LocalBatch;
+import dev.converge.replica.hosting.PartitionEntities;
 import dev.converge.replica.remote.Region.Delivery;
 import dev.converge.replica.remote.Service;
 import dev.converge.replica.remote.Wire;
 import dev.converge.replica.remote.WireFailures;
 import dev.converge.replica.remote.WriteNotRunException;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -62,12 +61,11 @@ final class BatchService {
     return STRING
         .<Typed<T>>selecting(
             Typed::type,
-            calls.<Object, Object, Object, Typed<T>>perType(
-                wire -> {
-                  String name = wire.type().name();
-                  return generic(
-                      Typed.class, Wire.constant(name).at("type"), values.apply(name).at("value"));
-                }))
+            calls.<Object, Object, Object, Typed<T>>perType(wire -> {
+              String name = wire.type().name();
+              return generic(
+                  Typed.class, Wire.constant(name).at("type"), values.apply(name).at("value"));
+            }))
         .list();
   }
 
@@ -80,18 +78,17 @@ final class BatchService {
             .toList();
     return calls
         .write(partition, service, options, new Request(commands, options))
-        .thenApply(
-            response -> {
-              Refusal refusal = response.refusal();
-              if (refusal != null) {
-                Batch.Part<?, ?> part = parts.get(refusal.part());
-                throw new BatchRefusedException(
-                    refusal.part(), Keys.shown(part.type().key(part.id())), refusal.cause());
-              }
-              return new LocalBatch.Outcome(
-                  response.answers().stream().<EntityAnswer<?>>map(Typed::value).toList(),
-                  response.late());
-            });
+        .thenApply(response -> {
+          Refusal refusal = response.refusal();
+          if (refusal != null) {
+            Batch.Part<?, ?> part = parts.get(refusal.part());
+            throw new BatchRefusedException(
+                refusal.part(), Keys.shown(part.type().key(part.id())), refusal.cause());
+          }
+          return new LocalBatch.Outcome(
+              response.answers().stream().<EntityAnswer<?>>map(Typed::value).toList(),
+              response.late());
+        });
   }
 
   private CompletionStage<Response> serve(PartitionEntities host, Request request) {
@@ -99,28 +96,25 @@ final class BatchService {
     List<Typed<Object>> commands = request.commands();
     commands.forEach(it -> batch.add(calls.wire(it.type()).type(), it.id(), it.value()));
     return host.run(batch.parts(), request.options())
-        .handle(
-            (outcome, error) -> {
-              if (error == null) {
-                return new Response(answers(commands, outcome), outcome.late(), null);
-              }
-              // An unavailable partition must reach the region, which then finds its next host.
-              if (Failures.cause(error) instanceof BatchRefusedException refused
-                  && !(refused.getCause() instanceof EntityUnavailableException)) {
-                return new Response(
-                    List.of(), null, new Refusal(refused.part(), refused.getCause()));
-              }
-              throw new CompletionException(WriteNotRunException.sent(Entities.unwrapped(error)));
-            });
+        .handle((outcome, error) -> {
+          if (error == null) {
+            return new Response(answers(commands, outcome), outcome.late(), null);
+          }
+          // An unavailable partition must reach the region, which then finds its next host.
+          if (Failures.cause(error) instanceof BatchRefusedException refused
+              && !(refused.getCause() instanceof EntityUnavailableException)) {
+            return new Response(List.of(), null, new Refusal(refused.part(), refused.getCause()));
+          }
+          throw new CompletionException(WriteNotRunException.sent(Entities.unwrapped(error)));
+        });
   }
 
   private static List<Typed<EntityAnswer<?>>> answers(
       List<Typed<Object>> commands, LocalBatch.Outcome outcome) {
     return IntStream.range(0, commands.size())
-        .mapToObj(
-            i ->
-                new Typed<EntityAnswer<?>>(
-                    commands.get(i).type(), commands.get(i).id(), outcome.answers().get(i)))
+        .mapToObj(i ->
+            new Typed<EntityAnswer<?>>(
+                commands.get(i).type(), commands.get(i).id(), outcome.answers().get(i)))
         .toList();
   }
 }

@@ -1,10 +1,5 @@
 package dev.converge.replica.region;
 
-import dev.converge.pekko.HistoryGivenUpException;
-import dev.converge.pekko.PartitionUnavailableException;
-import dev.converge.replica.feed.FeedMember;
-import dev.converge.replica.feed.FeedMembers;
-
 import static dev.converge.replica.region.FeedWire.CURSOR;
 import static dev.converge.replica.remote.Region.Delivery.ONCE;
 import static dev.converge.replica.remote.Region.Delivery.POLL;
@@ -21,21 +16,25 @@ import static java.util.concurrent.CompletableFuture.supplyAsync;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.replica.feed.FeedPageBuilder.Known;
-import dev.converge.replica.feed.FeedSource.Batch;
-import dev.converge.replica.region.FeedWire.Status;
-import dev.converge.replica.entity.FinalStates;
+import dev.converge.entity.internal.types.Keys;
+import dev.converge.pekko.HistoryGivenUpException;
+import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedPlace;
+import dev.converge.replica.entity.FinalStates;
+import dev.converge.replica.feed.FeedMember;
+import dev.converge.replica.feed.FeedMembers;
+import dev.converge.replica.feed.FeedPageBuilder.Known;
+import dev.converge.replica.feed.FeedSource.Batch;
 import dev.converge.replica.feed.rows.FeedSlice;
 import dev.converge.replica.feed.rows.FinalRows;
-import dev.converge.replica.remote.Region.Delivery;
+import dev.converge.replica.region.FeedWire.Status;
 import dev.converge.replica.remote.Empty;
+import dev.converge.replica.remote.Region.Delivery;
 import dev.converge.replica.remote.Service;
 import dev.converge.replica.remote.TypeWire;
 import dev.converge.replica.remote.Wire;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.wire.LogRow;
 import java.util.List;
 import java.util.Optional;
@@ -185,17 +184,15 @@ final class FeedServices {
               members
                   .find(number)
                   .filter(open -> open.finalTime().compareTo(request.needed()) >= 0)
-                  .orElseThrow(
-                      () ->
-                          new PartitionUnavailableException(
-                              number, "it has not reached the final time of its previous host"));
+                  .orElseThrow(() ->
+                      new PartitionUnavailableException(
+                          number, "it has not reached the final time of its previous host"));
           return handler
               .apply(member, request.body())
-              .thenApply(
-                  result -> {
-                    member.feed().requireConfirmed();
-                    return new Response<>(status(member), result);
-                  });
+              .thenApply(result -> {
+                member.feed().requireConfirmed();
+                return new Response<>(status(member), result);
+              });
         });
   }
 
@@ -244,15 +241,14 @@ final class FeedServices {
     return member
         .feed()
         .lookUp(type, events.key(), events.dots(), events.needsStates())
-        .handle(
-            (found, error) -> {
-              if (member.feed().isErased(events.key())) {
-                return Optional.empty();
-              }
-              if (error != null) {
-                throw new CompletionException(Failures.cause(error));
-              }
-              return Optional.of((Known) found);
-            });
+        .handle((found, error) -> {
+          if (member.feed().isErased(events.key())) {
+            return Optional.empty();
+          }
+          if (error != null) {
+            throw new CompletionException(Failures.cause(error));
+          }
+          return Optional.of((Known) found);
+        });
   }
 }

@@ -1,5 +1,9 @@
 package dev.converge.replica.region;
 
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
@@ -13,21 +17,16 @@ import dev.converge.pekko.WriteOutcomeUnknownException;
 import dev.converge.replica.Partition;
 import dev.converge.replica.Partitions;
 import dev.converge.replica.hosting.PartitionEntities;
-
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
-import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.replica.remote.CallException;
+import dev.converge.replica.remote.ErrorMapping;
 import dev.converge.replica.remote.Region;
 import dev.converge.replica.remote.Region.Delivery;
-import dev.converge.replica.remote.ErrorMapping;
 import dev.converge.replica.remote.Service;
 import dev.converge.replica.remote.TypeWire;
 import dev.converge.replica.remote.Wire;
 import dev.converge.replica.remote.WireFailures;
 import dev.converge.replica.remote.WriteNotRunException;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.WireException;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.propagation.TextMapGetter;
@@ -190,28 +189,22 @@ public final class PartitionCalls {
     long start = System.nanoTime();
     Duration limit = limit(options.limit());
     return call(partition, service, limit, request)
-        .exceptionallyCompose(
-            error -> {
-              Throwable first = WriteNotRunException.received(error, options.request());
-              Duration spent = Duration.ofNanos(System.nanoTime() - start);
-              boolean isLost =
-                  Failures.cause(error).getCause() instanceof CallException call
-                      && call.isUnanswered();
-              if (!(first instanceof WriteOutcomeUnknownException)
-                  || options.request() == null
-                  || (!isLost && spent.compareTo(limit) >= 0)) {
-                return CompletableFuture.failedFuture(first);
-              }
-              Duration left = limit.plus(service.timeout()).minus(spent);
-              return send(
-                      partition,
-                      service.withDelivery(Delivery.REPEATABLE).withTimeout(left),
-                      request)
-                  .exceptionallyCompose(
-                      again ->
-                          CompletableFuture.failedFuture(
-                              isVerdict(Failures.cause(again)) ? again : first));
-            });
+        .exceptionallyCompose(error -> {
+          Throwable first = WriteNotRunException.received(error, options.request());
+          Duration spent = Duration.ofNanos(System.nanoTime() - start);
+          boolean isLost =
+              Failures.cause(error).getCause() instanceof CallException call && call.isUnanswered();
+          if (!(first instanceof WriteOutcomeUnknownException)
+              || options.request() == null
+              || (!isLost && spent.compareTo(limit) >= 0)) {
+            return CompletableFuture.failedFuture(first);
+          }
+          Duration left = limit.plus(service.timeout()).minus(spent);
+          return send(
+                  partition, service.withDelivery(Delivery.REPEATABLE).withTimeout(left), request)
+              .exceptionallyCompose(again ->
+                  CompletableFuture.failedFuture(isVerdict(Failures.cause(again)) ? again : first));
+        });
   }
 
   /** Returns whether an entity has rejected a request that it did not find among its events. */
@@ -271,25 +264,24 @@ public final class PartitionCalls {
               .thenApplyAsync(it -> encode(service, response(host, header), request, it), executor);
         };
     return Failures.attempt(trace.wrapSupplier(respond))
-        .exceptionally(
-            error -> {
-              if ((header.isRepeatable() || Failures.cause(error) instanceof WriteNotRunException)
-                  && hasClosed(partition)) {
-                throw new PartitionUnavailableException(
-                    call.partition(), "it closed during the request");
-              }
-              // A stopped component can throw anything.
-              boolean isOfClosing =
-                  hasClosed(partition)
-                      && !isVerdict(Failures.cause(error))
-                      && !(Failures.cause(error) instanceof EntityUnavailableException);
-              return service.failure(
-                  () -> response(host, header),
-                  isOfClosing
-                      ? new EntityUnavailableException(
-                          "partition " + call.partition() + " closed during the request", error)
-                      : error);
-            });
+        .exceptionally(error -> {
+          if ((header.isRepeatable() || Failures.cause(error) instanceof WriteNotRunException)
+              && hasClosed(partition)) {
+            throw new PartitionUnavailableException(
+                call.partition(), "it closed during the request");
+          }
+          // A stopped component can throw anything.
+          boolean isOfClosing =
+              hasClosed(partition)
+                  && !isVerdict(Failures.cause(error))
+                  && !(Failures.cause(error) instanceof EntityUnavailableException);
+          return service.failure(
+              () -> response(host, header),
+              isOfClosing
+                  ? new EntityUnavailableException(
+                      "partition " + call.partition() + " closed during the request", error)
+                  : error);
+        });
   }
 
   /** A write has run by now, so a failure must not look like one of its handler. */

@@ -3,7 +3,6 @@ package dev.converge.replica.region;
 import dev.converge.replica.Partition;
 import dev.converge.replica.hosting.PartitionEntities;
 import dev.converge.replica.hosting.PartitionView;
-
 import dev.converge.replica.remote.Region;
 import dev.converge.replica.threads.Failures;
 import java.util.Optional;

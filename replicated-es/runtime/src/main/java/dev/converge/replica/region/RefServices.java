@@ -1,15 +1,5 @@
 package dev.converge.replica.region;
 
-import dev.converge.pekko.Choice;
-import dev.converge.pekko.EntityAnswer;
-import dev.converge.pekko.EntityRef;
-import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.OpenConflict;
-import dev.converge.pekko.PreconditionFailedException;
-import dev.converge.pekko.ReadLevel;
-import dev.converge.pekko.RunOptions;
-import dev.converge.pekko.WriteLevelNotReachedException;
-
 import static dev.converge.replica.remote.Region.Delivery.ONCE;
 import static dev.converge.replica.remote.Region.Delivery.POLL;
 import static dev.converge.replica.remote.Region.Delivery.REPEATABLE;
@@ -22,10 +12,19 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.HistoryPage;
-import dev.converge.replica.remote.Region.Delivery;
+import dev.converge.pekko.Choice;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.OpenConflict;
+import dev.converge.pekko.PreconditionFailedException;
+import dev.converge.pekko.ReadLevel;
+import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.WriteLevelNotReachedException;
 import dev.converge.replica.remote.CommandQueues;
 import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.EntityVersion;
+import dev.converge.replica.remote.Region.Delivery;
 import dev.converge.replica.remote.ReplyRelay;
 import dev.converge.replica.remote.Service;
 import dev.converge.replica.remote.TypeWire;
@@ -228,12 +227,11 @@ final class RefServices<C, E, S> {
   private CompletionStage<EntityRef.Outcome<E, S>> awaitOutcome(
       EntityRef<C, E, S> ref, Committed<S> request) {
     return ref.awaitOutcome(request.written(), request.limit())
-        .exceptionallyCompose(
-            error ->
-                CompletableFuture.failedFuture(
-                    Failures.cause(error) instanceof WriteLevelNotReachedException late
-                        ? new EntityUnavailableException(String.valueOf(late.getMessage()), null)
-                        : error));
+        .exceptionallyCompose(error ->
+            CompletableFuture.failedFuture(
+                Failures.cause(error) instanceof WriteLevelNotReachedException late
+                    ? new EntityUnavailableException(String.valueOf(late.getMessage()), null)
+                    : error));
   }
 
   private Wire<Attempt<S>> attempts(TypeWire<C, E, S> type) {
@@ -264,22 +262,21 @@ final class RefServices<C, E, S> {
   @SuppressWarnings("unchecked") // the failure is that of a command to this type
   private CompletionStage<Attempt<S>> written(
       CompletionStage<EntityAnswer<S>> write, AtomicReference<EntityAnswer<S>> unexpected) {
-    return write.handle(
-        (answer, error) -> {
-          if (error == null) {
-            return new Attempt<>(WRITTEN, "", answer);
-          }
-          Throwable cause = Failures.cause(error);
-          EntityAnswer<S> present = unexpected.get();
-          if (cause instanceof PreconditionFailedException && present != null) {
-            return new Attempt<>(UNEXPECTED, "", present);
-          }
-          if (cause instanceof WriteLevelNotReachedException late) {
-            String message = String.valueOf(late.getMessage());
-            return new Attempt<>(LATE, message, (EntityAnswer<S>) late.answer());
-          }
-          throw new CompletionException(WriteNotRunException.sent(cause));
-        });
+    return write.handle((answer, error) -> {
+      if (error == null) {
+        return new Attempt<>(WRITTEN, "", answer);
+      }
+      Throwable cause = Failures.cause(error);
+      EntityAnswer<S> present = unexpected.get();
+      if (cause instanceof PreconditionFailedException && present != null) {
+        return new Attempt<>(UNEXPECTED, "", present);
+      }
+      if (cause instanceof WriteLevelNotReachedException late) {
+        String message = String.valueOf(late.getMessage());
+        return new Attempt<>(LATE, message, (EntityAnswer<S>) late.answer());
+      }
+      throw new CompletionException(WriteNotRunException.sent(cause));
+    });
   }
 
   /** Responds with the first state that is newer than the caller's, or with none after a while. */

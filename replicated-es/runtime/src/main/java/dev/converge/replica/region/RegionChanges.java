@@ -3,7 +3,6 @@ package dev.converge.replica.region;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.ReadLevel;
-
 import dev.converge.replica.entity.Feed;
 import dev.converge.replica.remote.EntityVersion;
 import dev.converge.replica.remote.Subscription;
@@ -55,14 +54,13 @@ final class RegionChanges {
     feed.begin();
     // The shared state can lack a write that this subscriber has just made.
     ref.get(ReadLevel.local(), null)
-        .whenComplete(
-            (present, error) -> {
-              if (error == null) {
-                join(ref, feed, present);
-              } else {
-                feed.ended().completeExceptionally(Failures.cause(error));
-              }
-            });
+        .whenComplete((present, error) -> {
+          if (error == null) {
+            join(ref, feed, present);
+          } else {
+            feed.ended().completeExceptionally(Failures.cause(error));
+          }
+        });
   }
 
   @SuppressWarnings("unchecked") // a key identifies the entity's type

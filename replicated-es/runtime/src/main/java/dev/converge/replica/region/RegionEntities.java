@@ -1,21 +1,20 @@
 package dev.converge.replica.region;
 
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.batch.Batch;
 import dev.converge.replica.Partitions;
+import dev.converge.replica.entity.LocalBatch;
 import dev.converge.replica.hosting.EntityPlacement;
 import dev.converge.replica.hosting.PartitionEntities;
 import dev.converge.replica.hosting.PartitionView;
 import dev.converge.replica.hosting.RoutedEntities;
-
-import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.pekko.batch.Batch;
-import dev.converge.replica.entity.LocalBatch;
 import dev.converge.replica.remote.Region;
 import dev.converge.replica.threads.Backlog;
 import java.time.Duration;
@@ -122,11 +121,10 @@ public final class RegionEntities implements EntityPlacement {
     PartitionRoute route = routes.get(partitions.layout().partitionOf(batch.get(0).id()));
     return route
         .write(host -> host.run(batch, options), () -> batches.call(route.number(), batch, options))
-        .thenApply(
-            outcome -> {
-              outcome.answers().forEach(answer -> observe(answer.time()));
-              return outcome;
-            });
+        .thenApply(outcome -> {
+          outcome.answers().forEach(answer -> observe(answer.time()));
+          return outcome;
+        });
   }
 
   @Override

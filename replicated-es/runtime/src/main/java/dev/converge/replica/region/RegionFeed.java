@@ -1,19 +1,18 @@
 package dev.converge.replica.region;
 
-import dev.converge.replica.feed.FeedReplica;
-import dev.converge.replica.feed.FeedSource;
-import dev.converge.replica.feed.MergedFeed;
-import dev.converge.replica.hosting.PartitionView;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedPlace;
+import dev.converge.replica.feed.FeedReplica;
+import dev.converge.replica.feed.FeedSource;
+import dev.converge.replica.feed.MergedFeed;
 import dev.converge.replica.feed.rows.FeedScope;
 import dev.converge.replica.feed.rows.FeedSlice;
 import dev.converge.replica.feed.rows.FinalRows;
 import dev.converge.replica.feed.rows.LowestFinalTime;
 import dev.converge.replica.feed.rows.MergedRows;
+import dev.converge.replica.hosting.PartitionView;
 import dev.converge.replica.partition.PartitionLayout;
 import dev.converge.replica.threads.Daemon;
 import dev.converge.replica.wire.LogRow;
@@ -103,12 +102,11 @@ public final class RegionFeed implements FeedSource {
 
   private CompletionStage<FinalRows.Page> page(MergedRows.View view, FeedCursor from, int limit) {
     return all(replica -> replica.slice(from, view.finalTime(), limit))
-        .thenCompose(
-            slices -> {
-              FeedSlice merged = FeedSlice.merge(slices, limit);
-              return fetch(slices, merged.places())
-                  .thenApply(fetched -> rows.page(view, from, limit, merged, fetched));
-            });
+        .thenCompose(slices -> {
+          FeedSlice merged = FeedSlice.merge(slices, limit);
+          return fetch(slices, merged.places())
+              .thenApply(fetched -> rows.page(view, from, limit, merged, fetched));
+        });
   }
 
   /** Fetches the rows of the chosen events. Each partition may stop at its share of the bytes. */
@@ -125,10 +123,9 @@ public final class RegionFeed implements FeedSource {
             replicas
                 .get(number)
                 .rows(own, share)
-                .thenAccept(
-                    read ->
-                        IntStream.range(0, read.size())
-                            .forEach(i -> fetched.put(own.get(i), read.get(i))))
+                .thenAccept(read ->
+                    IntStream.range(0, read.size())
+                        .forEach(i -> fetched.put(own.get(i), read.get(i))))
                 .toCompletableFuture());
       }
     }

@@ -1,10 +1,5 @@
 package dev.converge.replica.region;
 
-import dev.converge.pekko.EntityKey;
-import dev.converge.replica.hosting.LocalView;
-import dev.converge.replica.hosting.PartitionEntities;
-import dev.converge.replica.hosting.PartitionView;
-
 import static dev.converge.replica.region.PartitionCalls.service;
 import static dev.converge.replica.remote.Region.Delivery.ONCE;
 import static dev.converge.replica.remote.Region.Delivery.REPEATABLE;
@@ -16,7 +11,11 @@ import static dev.converge.replica.remote.Wire.NATURAL;
 import static dev.converge.replica.remote.Wire.STRING;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.FinalHooks.Failure;
+import dev.converge.replica.hosting.LocalView;
+import dev.converge.replica.hosting.PartitionEntities;
+import dev.converge.replica.hosting.PartitionView;
 import dev.converge.replica.remote.Service;
 import dev.converge.replica.remote.Wire;
 import java.time.Instant;

@@ -1,10 +1,9 @@
 package dev.converge.replica.region;
 
-import dev.converge.replica.feed.FeedReplica;
-import dev.converge.replica.feed.FeedSource;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.replica.feed.FeedReplica;
+import dev.converge.replica.feed.FeedSource;
 import dev.converge.replica.feed.rows.FeedScope;
 import dev.converge.replica.feed.rows.LowestFinalTime;
 import dev.converge.replica.partition.PartitionId;

@@ -1,5 +1,9 @@
 package dev.converge.replica.region;
 
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.fold.Folded;
+import dev.converge.engine.fold.HistoryPage;
 import dev.converge.entity.internal.DefaultLevels;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.EntityAnswer;
@@ -12,12 +16,11 @@ import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.WriteLevel;
 import dev.converge.pekko.WriteLevelNotReachedException;
+import dev.converge.replica.entity.RoutedRef;
+import dev.converge.replica.entity.command.CommandGuard;
+import dev.converge.replica.entity.command.Guardable;
+import dev.converge.replica.entity.command.OrderedRef;
 import dev.converge.replica.hosting.RoutedEntities;
-
-import dev.converge.crdt.clock.Dot;
-import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.fold.Folded;
-import dev.converge.engine.fold.HistoryPage;
 import dev.converge.replica.region.RefServices.Attempt;
 import dev.converge.replica.region.RefServices.Decide;
 import dev.converge.replica.region.RefServices.EventFinal;
@@ -27,10 +30,6 @@ import dev.converge.replica.region.RefServices.Request;
 import dev.converge.replica.region.RefServices.Run;
 import dev.converge.replica.region.RefServices.RunIf;
 import dev.converge.replica.region.RefServices.VersionFinal;
-import dev.converge.replica.entity.RoutedRef;
-import dev.converge.replica.entity.command.CommandGuard;
-import dev.converge.replica.entity.command.Guardable;
-import dev.converge.replica.entity.command.OrderedRef;
 import dev.converge.replica.remote.CommandQueues.Queued;
 import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.EntityVersion;
@@ -181,12 +180,11 @@ final class RegionRef<C, E, S> implements Guardable<C, E, S>, OrderedRef<C> {
     void attempt(@Nullable EntityVersion expected) {
       write(services.runIf, new RunIf<>(expected, command, options), options)
           .thenAccept(attempt -> next(attempt, expected == null))
-          .whenComplete(
-              (_, error) -> {
-                if (error != null) {
-                  result.completeExceptionally(error);
-                }
-              });
+          .whenComplete((_, error) -> {
+            if (error != null) {
+              result.completeExceptionally(error);
+            }
+          });
     }
 
     private void next(Attempt<S> attempt, boolean isFirst) {

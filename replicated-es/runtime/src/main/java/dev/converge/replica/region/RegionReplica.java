@@ -1,17 +1,22 @@
 package dev.converge.replica.region;
 
-import dev.converge.replica.feed.FeedReplica;
-import dev.converge.replica.feed.FeedSource;
-import dev.converge.replica.hosting.PartitionView;
-import dev.converge.replica.hosting.RoutedEntities;
-
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.feed.FeedPlace;
+import dev.converge.replica.entity.FinalStates;
 import dev.converge.replica.feed.FeedPageBuilder.Gone;
 import dev.converge.replica.feed.FeedPageBuilder.Known;
 import dev.converge.replica.feed.FeedPageBuilder.Lookup;
 import dev.converge.replica.feed.FeedPageBuilder.NotHosted;
+import dev.converge.replica.feed.FeedReplica;
+import dev.converge.replica.feed.FeedSource;
+import dev.converge.replica.feed.rows.FeedPartition;
+import dev.converge.replica.feed.rows.FeedSlice;
+import dev.converge.replica.feed.rows.FinalRows;
+import dev.converge.replica.hosting.PartitionView;
+import dev.converge.replica.hosting.RoutedEntities;
 import dev.converge.replica.region.FeedServices.Events;
 import dev.converge.replica.region.FeedServices.KeyRange;
 import dev.converge.replica.region.FeedServices.Page;
@@ -21,14 +26,8 @@ import dev.converge.replica.region.FeedServices.Rows;
 import dev.converge.replica.region.FeedServices.Slice;
 import dev.converge.replica.region.FeedServices.StateAt;
 import dev.converge.replica.region.FeedWire.Status;
-import dev.converge.replica.entity.FinalStates;
-import dev.converge.pekko.feed.FeedCursor;
-import dev.converge.replica.feed.rows.FeedPartition;
-import dev.converge.pekko.feed.FeedPlace;
-import dev.converge.replica.feed.rows.FeedSlice;
-import dev.converge.replica.feed.rows.FinalRows;
-import dev.converge.replica.remote.Region.Delivery;
 import dev.converge.replica.remote.Empty;
+import dev.converge.replica.remote.Region.Delivery;
 import dev.converge.replica.remote.Service;
 import dev.converge.replica.remote.Subscription;
 import dev.converge.replica.remote.Subscription.Timing;
@@ -81,11 +80,10 @@ final class RegionReplica implements FeedReplica, FeedPartition {
     Duration limit = isPoll ? PartitionCalls.POLL.plus(RoutedEntities.REOPENING_LIMIT) : null;
     return calls
         .call(number, service, limit, new Request<>(needed, body))
-        .thenApply(
-            response -> {
-              learn(response.status(), false);
-              return response.body();
-            });
+        .thenApply(response -> {
+          learn(response.status(), false);
+          return response.body();
+        });
   }
 
   private <R> CompletionStage<R> ask(Service<Request<Empty>, Response<R>> service) {

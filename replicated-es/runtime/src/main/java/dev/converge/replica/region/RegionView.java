@@ -1,14 +1,5 @@
 package dev.converge.replica.region;
 
-import dev.converge.entity.internal.StateHash;
-import dev.converge.pekko.EntityType;
-import dev.converge.pekko.Erasure;
-import dev.converge.pekko.RepairReport;
-import dev.converge.pekko.RunOptions;
-import dev.converge.pekko.SessionToken;
-import dev.converge.replica.hosting.LocalView;
-import dev.converge.replica.hosting.PartitionView;
-
 import static dev.converge.replica.region.PartitionCalls.service;
 import static dev.converge.replica.remote.Region.Delivery.ONCE;
 import static dev.converge.replica.remote.Region.Delivery.POLL;
@@ -21,6 +12,14 @@ import static dev.converge.replica.remote.Wire.STRING;
 import static dev.converge.replica.remote.Wire.TIME;
 
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.entity.internal.StateHash;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.Erasure;
+import dev.converge.pekko.RepairReport;
+import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.SessionToken;
+import dev.converge.replica.hosting.LocalView;
+import dev.converge.replica.hosting.PartitionView;
 import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.Service;
 import dev.converge.replica.remote.Wire;
@@ -212,10 +211,8 @@ final class RegionView implements PartitionView {
         () ->
             calls
                 .call(number, ERASE, options.limit(), request)
-                .exceptionallyCompose(
-                    error ->
-                        CompletableFuture.failedFuture(
-                            WriteNotRunException.received(error, null))));
+                .exceptionallyCompose(error ->
+                    CompletableFuture.failedFuture(WriteNotRunException.received(error, null))));
   }
 
   @Override

@@ -1,6 +1,4 @@
-/**
- * Reaches the entities, hooks and feed of the partitions that other workers of a region host.
- */
+/** Reaches the entities, hooks and feed of the partitions that other workers of a region host. */
 @NullMarked
 package dev.converge.replica.region;
 

@@ -1,8 +1,6 @@
 package dev.converge.replica.remote;
 
-/**
- * A call between workers that has failed, and may have taken effect.
- */
+/** A call between workers that has failed, and may have taken effect. */
 public final class CallException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -73,20 +73,19 @@ public final class CommandQueues<C> {
   private void send(
       String key, List<Queued<C>> group, Function<List<Queued<C>>, CompletionStage<?>> send) {
     Failures.attempt(() -> send.apply(group).thenRun(() -> {}))
-        .whenComplete(
-            (_, error) -> {
-              if (error != null) {
-                group.forEach(queued -> queued.end(error));
-              }
-              List<Queued<C>> next = nextGroup(key);
-              if (!next.isEmpty()) {
-                try {
-                  executor.execute(() -> send(key, next, send));
-                } catch (RejectedExecutionException stopped) {
-                  send(key, next, send); // reports the failure
-                }
-              }
-            });
+        .whenComplete((_, error) -> {
+          if (error != null) {
+            group.forEach(queued -> queued.end(error));
+          }
+          List<Queued<C>> next = nextGroup(key);
+          if (!next.isEmpty()) {
+            try {
+              executor.execute(() -> send(key, next, send));
+            } catch (RejectedExecutionException stopped) {
+              send(key, next, send); // reports the failure
+            }
+          }
+        });
   }
 
   private synchronized List<Queued<C>> nextGroup(String key) {

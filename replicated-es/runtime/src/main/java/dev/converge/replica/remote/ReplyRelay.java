@@ -1,15 +1,15 @@
 package dev.converge.replica.remote;
 
 import com.fasterxml.jackson.databind.JavaType;
+import dev.converge.entity.internal.TypeCodecs;
+import dev.converge.entity.internal.types.ReplyRefs;
+import dev.converge.entity.internal.types.ReplyRefs.Address;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.entity.internal.TypeCodecs;
 import dev.converge.pekko.WriteOutcomeUnknownException;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.remote.CommandQueues.Queued;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.ReplyRefs;
-import dev.converge.entity.internal.types.ReplyRefs.Address;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -135,12 +135,11 @@ public final class ReplyRelay<C> {
     return call.apply(new Group<>(this, encoded))
         .exceptionallyCompose(
             error -> CompletableFuture.failedFuture(WriteNotRunException.received(error, null)))
-        .thenAccept(
-            results -> {
-              for (int i = 0; i < sent.size(); i++) {
-                sent.get(i).queued().end(deliver(results.get(i), sent.get(i).addresses()));
-              }
-            });
+        .thenAccept(results -> {
+          for (int i = 0; i < sent.size(); i++) {
+            sent.get(i).queued().end(deliver(results.get(i), sent.get(i).addresses()));
+          }
+        });
   }
 
   /** Returns the command's failure, or null. */

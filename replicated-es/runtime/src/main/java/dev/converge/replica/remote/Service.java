@@ -130,11 +130,9 @@ public record Service<Q, R>(
   public CompletionStage<byte[]> send(Region region, int partition, byte[] bytes) {
     return region
         .call(partition, name, bytes, delivery, timeout)
-        .exceptionally(
-            error -> {
-              throw new CompletionException(
-                  errors.lost().map(this, partition, Failures.cause(error)));
-            });
+        .exceptionally(error -> {
+          throw new CompletionException(errors.lost().map(this, partition, Failures.cause(error)));
+        });
   }
 
   /** Reads the response to a request, and throws the handler's exception if it has one. */

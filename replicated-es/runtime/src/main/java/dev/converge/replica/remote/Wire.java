@@ -29,9 +29,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The binary format of one kind of value between workers. Thread-safe.
- */
+/** The binary format of one kind of value between workers. Thread-safe. */
 public record Wire<T>(BiConsumer<BinaryWriter, T> writer, Function<BinaryReader, T> reader) {
   public static final Wire<Boolean> BOOLEAN =
       new Wire<>(BinaryWriter::writeBoolean, BinaryReader::readBoolean);

@@ -1,9 +1,8 @@
 package dev.converge.replica.replication;
 
-import dev.converge.replica.clock.PeerClock;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.replica.clock.PeerClock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

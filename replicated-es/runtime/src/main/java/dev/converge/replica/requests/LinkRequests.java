@@ -20,12 +20,11 @@ public final class LinkRequests implements PeerQuestions {
   public Set<String> peers() {
     Set<String> up = new TreeSet<>();
     link.status()
-        .forEach(
-            (name, status) -> {
-              if (status.isUp()) {
-                up.add(name);
-              }
-            });
+        .forEach((name, status) -> {
+          if (status.isUp()) {
+            up.add(name);
+          }
+        });
     return up;
   }
 

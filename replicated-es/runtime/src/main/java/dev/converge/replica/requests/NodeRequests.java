@@ -80,12 +80,11 @@ public final class NodeRequests implements PeerQuestions {
     Partition via = open.get(Math.floorMod(first + offset, open.size()));
     CompletionStage<byte[]> response =
         via.link().ask(via.id().replicaName(peer), topic, request, limit);
-    response.whenComplete(
-        (_, error) -> {
-          if (error != null) {
-            preferred.compareAndSet(first, first + offset + 1);
-          }
-        });
+    response.whenComplete((_, error) -> {
+      if (error != null) {
+        preferred.compareAndSet(first, first + offset + 1);
+      }
+    });
     return response;
   }
 

@@ -21,12 +21,11 @@ public final class Polling {
       Supplier<CompletionStage<Boolean>> condition, Duration pause, long deadline) {
     return CompletableFuture.allOf()
         .thenCompose(_ -> condition.get())
-        .thenCompose(
-            holds ->
-                holds || System.nanoTime() - deadline >= 0
-                    ? CompletableFuture.completedFuture(holds)
-                    : new CompletableFuture<Boolean>()
-                        .completeOnTimeout(true, pause.toNanos(), TimeUnit.NANOSECONDS)
-                        .thenCompose(_ -> until(condition, pause, deadline)));
+        .thenCompose(holds ->
+            holds || System.nanoTime() - deadline >= 0
+                ? CompletableFuture.completedFuture(holds)
+                : new CompletableFuture<Boolean>()
+                    .completeOnTimeout(true, pause.toNanos(), TimeUnit.NANOSECONDS)
+                    .thenCompose(_ -> until(condition, pause, deadline)));
   }
 }

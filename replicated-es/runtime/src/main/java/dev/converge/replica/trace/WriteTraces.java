@@ -129,12 +129,11 @@ public final class WriteTraces {
       return WriteTraces::nothing;
     }
     List<Span> commits = new ArrayList<>(followed.size());
-    followed.forEach(
-        (event, command) -> {
-          Span commit = start("commit", SpanKind.INTERNAL, command.getSpanContext());
-          commits.add(commit);
-          committing.put(new Event(key, event.dot()), commit.getSpanContext());
-        });
+    followed.forEach((event, command) -> {
+      Span commit = start("commit", SpanKind.INTERNAL, command.getSpanContext());
+      commits.add(commit);
+      committing.put(new Event(key, event.dot()), commit.getSpanContext());
+    });
     return error -> {
       commits.forEach(commit -> end(commit, error));
       followed.keySet().forEach(event -> committing.remove(new Event(key, event.dot())));
@@ -180,31 +179,29 @@ public final class WriteTraces {
     List<Followed> followed = new ArrayList<>();
     committed
         .subMap(rows.get(0).lsn(), true, rows.getLast().lsn(), true)
-        .forEach(
-            (lsn, commit) -> {
-              Push push = new Push(peer, lsn);
-              if (!pushes.containsKey(push)) {
-                Span span =
-                    start("push", SpanKind.PRODUCER, commit)
-                        .setAttribute(PEER, peer)
-                        .setAttribute(ORIGIN, self.toString())
-                        .setAttribute(LSN, lsn);
-                put(pushes, push, span);
-                followed.add(new Followed(lsn, span.getSpanContext()));
-              }
-            });
+        .forEach((lsn, commit) -> {
+          Push push = new Push(peer, lsn);
+          if (!pushes.containsKey(push)) {
+            Span span =
+                start("push", SpanKind.PRODUCER, commit)
+                    .setAttribute(PEER, peer)
+                    .setAttribute(ORIGIN, self.toString())
+                    .setAttribute(LSN, lsn);
+            put(pushes, push, span);
+            followed.add(new Followed(lsn, span.getSpanContext()));
+          }
+        });
     return followed;
   }
 
   /** Ends the push spans of local rows that a peer has stored up to {@code lsn}. */
   public void stored(String peer, long lsn) {
     if (!pushes.isEmpty()) {
-      pushes.forEach(
-          (push, span) -> {
-            if (push.peer().equals(peer) && push.lsn() <= lsn && pushes.remove(push, span)) {
-              span.end();
-            }
-          });
+      pushes.forEach((push, span) -> {
+        if (push.peer().equals(peer) && push.lsn() <= lsn && pushes.remove(push, span)) {
+          span.end();
+        }
+      });
     }
   }
 

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.SessionToken;
 import dev.converge.entity.internal.types.WireException;
+import dev.converge.pekko.SessionToken;
 import java.io.IOException;
 
 /**

@@ -111,22 +111,20 @@ public final class PeerMessageCodec {
     Vectors.write(out, progress.held());
     out.writeBoolean(progress.confirms()).writeVarint(progress.promises().size());
     new TreeMap<>(progress.promises())
-        .forEach(
-            (origin, promise) -> {
-              Vectors.write(out, origin);
-              out.writeVarint(promise.lsn()).writeVarint(promise.time().packed());
-            });
+        .forEach((origin, promise) -> {
+          Vectors.write(out, origin);
+          out.writeVarint(promise.lsn()).writeVarint(promise.time().packed());
+        });
     out.writeZigZag(progress.wallMillis());
   }
 
   private static void write(BinaryWriter out, Fetch fetch) {
     out.writeVarint(fetch.wanted().size());
     new TreeMap<>(fetch.wanted())
-        .forEach(
-            (origin, range) -> {
-              Vectors.write(out, origin);
-              out.writeVarint(range.after()).writeVarint(range.upTo());
-            });
+        .forEach((origin, range) -> {
+          Vectors.write(out, origin);
+          out.writeVarint(range.after()).writeVarint(range.upTo());
+        });
   }
 
   /**

@@ -108,12 +108,11 @@ final class RowsCodec {
       int[] count = {0};
       vector.forEach((replica, at) -> count[0] += at == before.get(replica) ? 0 : 1);
       body.writeVarint(count[0]);
-      vector.forEach(
-          (replica, at) -> {
-            if (at != before.get(replica)) {
-              body.writeVarint(number(replica)).writeVarint(at);
-            }
-          });
+      vector.forEach((replica, at) -> {
+        if (at != before.get(replica)) {
+          body.writeVarint(number(replica)).writeVarint(at);
+        }
+      });
     }
   }
 

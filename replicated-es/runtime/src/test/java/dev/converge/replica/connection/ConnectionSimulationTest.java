@@ -150,12 +150,11 @@ class ConnectionSimulationTest {
     }
 
     void tick() {
-      callers.forEach(
-          (peer, caller) -> {
-            if (caller.call(now) != null) {
-              call(peer, caller);
-            }
-          });
+      callers.forEach((peer, caller) -> {
+        if (caller.call(now) != null) {
+          call(peer, caller);
+        }
+      });
       for (Socket socket : List.copyOf(sockets)) {
         socket.look();
         socket.write();

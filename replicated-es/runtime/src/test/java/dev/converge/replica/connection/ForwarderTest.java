@@ -24,10 +24,9 @@ class ForwarderTest {
   @Test
   void a_partition_without_a_host_takes_bounded_memory_and_leaves_room_for_the_others() {
     List<String> received = new ArrayList<>();
-    forwarder.serve(
-        (peer, address, message) ->
-            received.add(
-                "%s %s %s %s".formatted(peer, address, message.channel(), message.bytes().length)));
+    forwarder.serve((peer, address, message) ->
+        received.add(
+            "%s %s %s %s".formatted(peer, address, message.channel(), message.bytes().length)));
     region.hosts.put(1, worker);
 
     forward(0, 100, MIB);

@@ -3,8 +3,8 @@ package dev.converge.replica.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.converge.replica.connection.Frame.Kind;
 import dev.converge.entity.internal.types.WireException;
+import dev.converge.replica.connection.Frame.Kind;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

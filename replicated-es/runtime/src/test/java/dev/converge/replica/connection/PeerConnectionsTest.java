@@ -114,11 +114,10 @@ class PeerConnectionsTest {
 
       await()
           .atMost(LIMIT)
-          .until(
-              () -> {
-                a.transport.send("b", new byte[1]);
-                return !b.received.isEmpty();
-              });
+          .until(() -> {
+            a.transport.send("b", new byte[1]);
+            return !b.received.isEmpty();
+          });
       b.connections.close();
       b.transport.removePeer("a");
       a.connections.disconnect("b", "it restarts");
@@ -133,12 +132,11 @@ class PeerConnectionsTest {
     Node c = movedNode("c", "127.0.0.3");
     for (Node one : nodes) {
       Map.of("a", a, "b", b, "c", c)
-          .forEach(
-              (name, other) -> {
-                if (!other.equals(one)) {
-                  one.connections.expect(name, other.connections.address());
-                }
-              });
+          .forEach((name, other) -> {
+            if (!other.equals(one)) {
+              one.connections.expect(name, other.connections.address());
+            }
+          });
     }
     await().atMost(LIMIT).until(() -> a.connections.isUp("b") && a.connections.isUp("c"));
     assertThat(b.connections.isUp("c")).isFalse();
@@ -446,15 +444,14 @@ class PeerConnectionsTest {
 
     Proxy(ServerSocket server, int target) {
       port = target;
-      daemon(
-          () -> {
-            while (true) {
-              Socket here = server.accept();
-              Socket there = new Socket(InetAddress.getLoopbackAddress(), port);
-              daemon(() -> copy(here, there));
-              daemon(() -> copy(there, here));
-            }
-          });
+      daemon(() -> {
+        while (true) {
+          Socket here = server.accept();
+          Socket there = new Socket(InetAddress.getLoopbackAddress(), port);
+          daemon(() -> copy(here, there));
+          daemon(() -> copy(there, here));
+        }
+      });
     }
 
     private void copy(Socket from, Socket to) throws IOException {
@@ -477,14 +474,13 @@ class PeerConnectionsTest {
 
     private static void daemon(Task task) {
       Thread thread =
-          new Thread(
-              () -> {
-                try {
-                  task.run();
-                } catch (IOException e) {
-                  // One end is closed, and so is the other.
-                }
-              });
+          new Thread(() -> {
+            try {
+              task.run();
+            } catch (IOException e) {
+              // One end is closed, and so is the other.
+            }
+          });
       thread.setDaemon(true);
       thread.start();
     }

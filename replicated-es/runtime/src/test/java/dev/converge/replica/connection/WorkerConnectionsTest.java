@@ -98,11 +98,10 @@ class WorkerConnectionsTest {
       await()
           .atMost(LIMIT)
           .pollInterval(Duration.ofMillis(20))
-          .until(
-              () -> {
-                transport.send(other.name, text.getBytes(UTF_8));
-                return other.received.contains(text);
-              });
+          .until(() -> {
+            transport.send(other.name, text.getBytes(UTF_8));
+            return other.received.contains(text);
+          });
     }
   }
 
@@ -114,15 +113,14 @@ class WorkerConnectionsTest {
   private void awaitDirect(Replica a, Replica b) {
     await()
         .atMost(LIMIT)
-        .until(
-            () -> {
-              int before = eu.calls.get() + us.calls.get();
-              for (int i = 0; i < 5; i++) {
-                a.reach(b);
-                b.reach(a);
-              }
-              return eu.calls.get() + us.calls.get() == before;
-            });
+        .until(() -> {
+          int before = eu.calls.get() + us.calls.get();
+          for (int i = 0; i < 5; i++) {
+            a.reach(b);
+            b.reach(a);
+          }
+          return eu.calls.get() + us.calls.get() == before;
+        });
   }
 
   @AfterEach

@@ -70,11 +70,10 @@ class FeedTest {
 
     try {
       await()
-          .until(
-              () -> {
-                System.gc();
-                return subscriber.refersTo(null);
-              });
+          .until(() -> {
+            System.gc();
+            return subscriber.refersTo(null);
+          });
     } finally {
       Reference.reachabilityFence(feed);
     }

@@ -70,19 +70,18 @@ class InboxTest {
     int all = 100_000;
     AtomicInteger told = new AtomicInteger();
     Thread adding =
-        new Thread(
-            () -> {
-              for (int i = 0; i < all; ) {
-                if (inbox.add(command(i)) == Inbox.Added.YES) {
-                  i++;
-                  if (inbox.mustNotify()) {
-                    told.incrementAndGet();
-                  }
-                } else {
-                  Thread.onSpinWait();
-                }
+        new Thread(() -> {
+          for (int i = 0; i < all; ) {
+            if (inbox.add(command(i)) == Inbox.Added.YES) {
+              i++;
+              if (inbox.mustNotify()) {
+                told.incrementAndGet();
               }
-            });
+            } else {
+              Thread.onSpinWait();
+            }
+          }
+        });
     adding.start();
     List<Object> taken = new ArrayList<>();
     while (taken.size() < all) {

@@ -2,10 +2,10 @@ package dev.converge.replica.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.replica.entity.Outcomes;
 import dev.converge.replica.feed.FeedPageBuilder.Deferred;
 import dev.converge.replica.feed.FeedPageBuilder.Known;
 import dev.converge.replica.feed.FeedPageBuilder.Lookup;
-import dev.converge.replica.entity.Outcomes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

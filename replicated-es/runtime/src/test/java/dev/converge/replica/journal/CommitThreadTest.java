@@ -76,12 +76,11 @@ class CommitThreadTest {
   @Test
   void the_log_has_no_gap_and_listeners_hear_of_all_rows_in_the_order_of_the_commits() {
     List<LogRow> told = Collections.synchronizedList(new ArrayList<>());
-    database.addRowListener(
-        rows -> {
-          LogRow last = rows.get(rows.size() - 1);
-          assertThat(database.held().get(last.origin())).isGreaterThanOrEqualTo(last.lsn());
-          told.addAll(rows);
-        });
+    database.addRowListener(rows -> {
+      LogRow last = rows.get(rows.size() - 1);
+      assertThat(database.held().get(last.origin())).isGreaterThanOrEqualTo(last.lsn());
+      told.addAll(rows);
+    });
     List<Write> writes = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       writes.add(submit(database, write("entity-" + i, own(1, 10 + i))));
@@ -98,10 +97,9 @@ class CommitThreadTest {
 
   @Test
   void an_error_ends_the_journal_for_all_to_see_and_nobody_waits() {
-    database.addRowListener(
-        rows -> {
-          throw new OutOfMemoryError("planted");
-        });
+    database.addRowListener(rows -> {
+      throw new OutOfMemoryError("planted");
+    });
     Write first = submit(database, write("a", own(1, 10)));
     assertThat(await(database.ended())).hasMessage("planted");
     assertThatThrownBy(() -> await(first)).hasMessageContaining("the journal has stopped");
@@ -259,20 +257,18 @@ class CommitThreadTest {
     await(database.store(rows(TWO, 1, 2)));
     LogRow row =
         await(
-            database.append(
-                (promise, held) -> {
-                  assertThat(promise).isEqualTo(new Promise(0, time(100)));
-                  return new LogEntry.Floor(held);
-                }));
+            database.append((promise, held) -> {
+              assertThat(promise).isEqualTo(new Promise(0, time(100)));
+              return new LogEntry.Floor(held);
+            }));
     assertThat(row.lsn()).isEqualTo(1);
     assertThat(row.position()).isEqualTo(3);
     assertThat(database.row(SELF, 1).orElseThrow().entry())
         .isEqualTo(new LogEntry.Floor(VersionVector.of(Map.of(TWO, 2L))));
     var refused =
-        database.append(
-            (promise, held) -> {
-              throw new IllegalStateException("no reason to");
-            });
+        database.append((promise, held) -> {
+          throw new IllegalStateException("no reason to");
+        });
     assertThatThrownBy(() -> await(refused)).hasMessageContaining("no reason to");
     assertThat(database.persistenceIds("", "", 10)).containsExactly("k1", "k2");
   }

@@ -52,11 +52,10 @@ class ForcedTest {
     try (JournalDatabase database = open(false)) {
       Write event = Samples.write("cart|1", Samples.own(1, 1_000));
       assertThat(
-              forces(
-                  () -> {
-                    await(Samples.submit(database, event));
-                    return true;
-                  }))
+              forces(() -> {
+                await(Samples.submit(database, event));
+                return true;
+              }))
           .as("an event")
           .isFalse();
       assertThat(forces(() -> await(database.store(List.of(Samples.row(TWO, 1, "cart|1"))))))
@@ -89,11 +88,10 @@ class ForcedTest {
     try (JournalDatabase database = open(true)) {
       Write event = Samples.write("cart|1", Samples.own(1, 1_000));
       assertThat(
-              forces(
-                  () -> {
-                    await(Samples.submit(database, event));
-                    return true;
-                  }))
+              forces(() -> {
+                await(Samples.submit(database, event));
+                return true;
+              }))
           .isTrue();
     }
   }

@@ -34,10 +34,9 @@ class FullDatabaseTest {
           .hasMessageContaining("disk is full")
           .matches(error -> CommitFailure.of(error).isDiskFull());
 
-      assertThatThrownBy(
-              () ->
-                  writing.transaction(
-                      it -> run(it, "INSERT INTO t VALUES (1)") + run(it, "DELETE FROM missing")))
+      assertThatThrownBy(() ->
+              writing.transaction(
+                  it -> run(it, "INSERT INTO t VALUES (1)") + run(it, "DELETE FROM missing")))
           .hasMessageContaining("missing");
       int left = writing.transaction(it -> run(it, "DELETE FROM t"));
       assertThat(left).isZero();

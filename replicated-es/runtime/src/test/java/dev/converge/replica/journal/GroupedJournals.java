@@ -71,11 +71,10 @@ final class GroupedJournals implements AutoCloseable {
     try {
       for (JournalDatabase journal : journals.subList(0, 2)) {
         CompletableFuture<Boolean> busy = new CompletableFuture<>();
-        journal.addRowListener(
-            rows -> {
-              busy.complete(true);
-              await(resume);
-            });
+        journal.addRowListener(rows -> {
+          busy.complete(true);
+          await(resume);
+        });
         journal.store(List.of(Samples.row(TWO, journal.held().get(TWO) + 1, "busy")));
         await(busy);
       }

@@ -18,9 +18,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.frontier.Promise;
-import dev.converge.replica.lifecycle.ReplicaHome;
 import dev.converge.replica.journal.row.Row;
 import dev.converge.replica.journal.tables.UnfinishedRestore;
+import dev.converge.replica.lifecycle.ReplicaHome;
 import dev.converge.replica.membership.Replicas;
 import dev.converge.replica.partition.PartitionLayout;
 import dev.converge.replica.wire.LogEntry;
@@ -76,13 +76,12 @@ class JournalGroupTest {
       throws Exception {
     try (GroupedJournals journals = GroupedJournals.of(POSTGRESQL, folder, 8)) {
       List<CompletionStage<?>> jobs = new ArrayList<>();
-      journals.inOneRound(
-          () -> {
-            for (JournalDatabase journal : journals.all()) {
-              jobs.add(event(journal, "a").done());
-              jobs.add(journal.promise(time(2_000)));
-            }
-          });
+      journals.inOneRound(() -> {
+        for (JournalDatabase journal : journals.all()) {
+          jobs.add(event(journal, "a").done());
+          jobs.add(journal.promise(time(2_000)));
+        }
+      });
       jobs.forEach(job -> await(job));
       Set<Long> transactions = new HashSet<>();
       for (int n = 0; n < 8; n++) {
@@ -105,16 +104,15 @@ class JournalGroupTest {
       VersionVector after = VersionVector.of(Map.of(TWO, 1L));
       Row message = new Row(1, null, 1, "", new byte[] {9}, "", "w", 0);
       List<CompletionStage<?>> jobs = new ArrayList<>();
-      journals.inOneRound(
-          () -> {
-            jobs.add(journals.get(0).promise(time(5)));
-            jobs.add(busy.store(List.of(row(TWO, 1, "a"), row(THREE, 1, after, "a"))));
-            jobs.add(event(busy, "a").done());
-            jobs.add(busy.append((promise, held) -> new LogEntry.Floor(held)));
-            jobs.add(submit(busy, write("actor", message)).done());
-            jobs.add(busy.saveCheckpoint("a", 3, new byte[] {7}));
-            jobs.add(busy.putState("vote", new byte[] {8}));
-          });
+      journals.inOneRound(() -> {
+        jobs.add(journals.get(0).promise(time(5)));
+        jobs.add(busy.store(List.of(row(TWO, 1, "a"), row(THREE, 1, after, "a"))));
+        jobs.add(event(busy, "a").done());
+        jobs.add(busy.append((promise, held) -> new LogEntry.Floor(held)));
+        jobs.add(submit(busy, write("actor", message)).done());
+        jobs.add(busy.saveCheckpoint("a", 3, new byte[] {7}));
+        jobs.add(busy.putState("vote", new byte[] {8}));
+      });
       jobs.forEach(job -> await(job));
       await(busy.store(List.of(row(TWO, 2, "b"))));
       journals.reopen(2);
@@ -166,11 +164,10 @@ class JournalGroupTest {
       other.setAutoCommit(false);
       statement.execute(lock);
       List<Write> writes = new ArrayList<>();
-      journals.inOneRound(
-          () -> {
-            writes.add(event(journals.get(2), "first"));
-            writes.add(event(journals.get(0), "a"));
-          });
+      journals.inOneRound(() -> {
+        writes.add(event(journals.get(2), "first"));
+        writes.add(event(journals.get(0), "a"));
+      });
       await(writes.get(1));
       Write second = event(journals.get(2), "second");
       await(event(journals.get(0), "b"));
@@ -190,15 +187,14 @@ class JournalGroupTest {
       journals.run(3, "DROP TABLE event_log");
       List<Write> good = new ArrayList<>();
       List<Write> bad = new ArrayList<>();
-      journals.inOneRound(
-          () -> {
-            good.add(event(journals.get(0), "a"));
-            good.add(event(journals.get(1), "a"));
-            good.add(event(journals.get(2), "a"));
-            bad.add(event(journals.get(2), "x".repeat(601)));
-            good.add(event(journals.get(2), "b"));
-            bad.add(event(journals.get(3), "a"));
-          });
+      journals.inOneRound(() -> {
+        good.add(event(journals.get(0), "a"));
+        good.add(event(journals.get(1), "a"));
+        good.add(event(journals.get(2), "a"));
+        bad.add(event(journals.get(2), "x".repeat(601)));
+        good.add(event(journals.get(2), "b"));
+        bad.add(event(journals.get(3), "a"));
+      });
       good.forEach(Samples::await);
       for (Write write : bad) {
         assertThatThrownBy(() -> await(write)).hasMessageContaining("did not accept");

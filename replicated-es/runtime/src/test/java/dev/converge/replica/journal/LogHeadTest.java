@@ -14,11 +14,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.journal.row.EntryColumns;
 import dev.converge.replica.journal.row.PositionedRow;
 import dev.converge.replica.journal.row.Row;
 import dev.converge.replica.journal.write.LogHead;
-import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.wire.EventHead;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LogEntry;
@@ -165,10 +165,8 @@ class LogHeadTest {
     assertThat(lsns(step)).containsExactly(7L);
     assertThat(EntryColumns.of(new LogEntry.Floor(HEAD.held())).entry())
         .isEqualTo(new LogEntry.Floor(HEAD.held()));
-    assertThatThrownBy(
-            () ->
-                HEAD.append(
-                    (promise, held) -> Samples.entry("a", event(SELF, 1, 1)), HEAD.others()))
+    assertThatThrownBy(() ->
+            HEAD.append((promise, held) -> Samples.entry("a", event(SELF, 1, 1)), HEAD.others()))
         .hasMessageContaining("written by its entity");
   }
 

@@ -185,18 +185,17 @@ class LogTransferTest {
 
   private static List<String> texts(List<LogRow> rows) {
     return rows.stream()
-        .map(
-            row ->
-                row.origin()
-                    + " "
-                    + row.lsn()
-                    + " "
-                    + row.after()
-                    + " "
-                    + row.position()
-                    + (row.entry() instanceof LogEntry.Event event
-                        ? event.key() + java.util.Arrays.hashCode(event.encoded())
-                        : row.entry().toString()))
+        .map(row ->
+            row.origin()
+                + " "
+                + row.lsn()
+                + " "
+                + row.after()
+                + " "
+                + row.position()
+                + (row.entry() instanceof LogEntry.Event event
+                    ? event.key() + java.util.Arrays.hashCode(event.encoded())
+                    : row.entry().toString()))
         .toList();
   }
 }

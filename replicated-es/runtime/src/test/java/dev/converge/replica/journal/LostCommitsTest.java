@@ -181,11 +181,9 @@ class LostCommitsTest {
       // The first one finds out.
       Awaitility.await()
           .atMost(30, TimeUnit.SECONDS)
-          .untilAsserted(
-              () ->
-                  assertThatCode(
-                          () -> await(database.store(List.of(Samples.row(TWO, 1, "entity-1")))))
-                      .doesNotThrowAnyException());
+          .untilAsserted(() ->
+              assertThatCode(() -> await(database.store(List.of(Samples.row(TWO, 1, "entity-1")))))
+                  .doesNotThrowAnyException());
     }
     try (JournalDatabase again = place.open()) {
       assertThat(again.held().get(TWO)).isEqualTo(1);
@@ -200,19 +198,16 @@ class LostCommitsTest {
       place.endConnections();
       Awaitility.await()
           .atMost(30, TimeUnit.SECONDS)
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(
-                          () -> await(submit(database, write("entity-1", own(1, 1_000)))))
-                      .hasMessageContaining("read-only, probably a standby"));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> await(submit(database, write("entity-1", own(1, 1_000)))))
+                  .hasMessageContaining("read-only, probably a standby"));
       assertThatThrownBy(place::open).hasMessageContaining("read-only, probably a standby");
       place.setReadOnly(false);
       Awaitility.await()
           .atMost(30, TimeUnit.SECONDS)
-          .untilAsserted(
-              () ->
-                  assertThatCode(() -> await(submit(database, write("entity-2", own(1, 1_001)))))
-                      .doesNotThrowAnyException());
+          .untilAsserted(() ->
+              assertThatCode(() -> await(submit(database, write("entity-2", own(1, 1_001)))))
+                  .doesNotThrowAnyException());
     } finally {
       place.setReadOnly(false);
     }

@@ -95,12 +95,11 @@ class RestartedActorTest {
     Samples.await(before.recovered);
     CountDownLatch held = new CountDownLatch(1);
     CountDownLatch released = new CountDownLatch(1);
-    database.append(
-        (promise, all) -> {
-          held.countDown();
-          await(released);
-          return new LogEntry.Floor(all);
-        });
+    database.append((promise, all) -> {
+      held.countDown();
+      await(released);
+      return new LogEntry.Floor(all);
+    });
     await(held);
     first.tell("a");
     Samples.await(Patterns.gracefulStop(Adapter.toClassic(first), LIMIT));

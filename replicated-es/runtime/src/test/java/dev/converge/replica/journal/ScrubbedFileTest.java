@@ -80,24 +80,23 @@ class ScrubbedFileTest {
   }
 
   private void assertIntact(Tables tables) throws SQLException {
-    tables.read(
-        connection -> {
-          try (Statement statement = connection.createStatement()) {
-            try (ResultSet check = statement.executeQuery("PRAGMA integrity_check")) {
-              assertThat(check.getString(1)).isEqualTo("ok");
-            }
-            for (String table : TABLES) {
-              Map<Integer, String> found = new HashMap<>();
-              try (ResultSet rows = statement.executeQuery("SELECT id, body FROM " + table)) {
-                while (rows.next()) {
-                  found.put(rows.getInt(1), rows.getString(2));
-                }
-              }
-              assertThat(found.equals(kept)).as("%s has the rows that were kept", table).isTrue();
+    tables.read(connection -> {
+      try (Statement statement = connection.createStatement()) {
+        try (ResultSet check = statement.executeQuery("PRAGMA integrity_check")) {
+          assertThat(check.getString(1)).isEqualTo("ok");
+        }
+        for (String table : TABLES) {
+          Map<Integer, String> found = new HashMap<>();
+          try (ResultSet rows = statement.executeQuery("SELECT id, body FROM " + table)) {
+            while (rows.next()) {
+              found.put(rows.getInt(1), rows.getString(2));
             }
           }
-          return true;
-        });
+          assertThat(found.equals(kept)).as("%s has the rows that were kept", table).isTrue();
+        }
+      }
+      return true;
+    });
   }
 
   @Test

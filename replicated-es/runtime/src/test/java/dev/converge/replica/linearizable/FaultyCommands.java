@@ -1,8 +1,7 @@
 package dev.converge.replica.linearizable;
 
-import dev.converge.replica.entity.EntityRuntime;
-
 import dev.converge.pekko.EntityAnswer;
+import dev.converge.replica.entity.EntityRuntime;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 

@@ -1,12 +1,11 @@
 package dev.converge.replica.membership;
 
-import dev.converge.replica.membership.suspension.AutoRetirement;
-import dev.converge.replica.membership.suspension.SilenceWatch;
-
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.replica.membership.suspension.AutoRetirement;
+import dev.converge.replica.membership.suspension.SilenceWatch;
 import dev.converge.replica.membership.suspension.SilenceWatch.Silence;
 import java.time.Duration;
 import java.util.HexFormat;

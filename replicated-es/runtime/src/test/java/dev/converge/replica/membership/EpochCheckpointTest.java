@@ -1,10 +1,5 @@
 package dev.converge.replica.membership;
 
-import dev.converge.replica.membership.finality.MembershipRecords;
-import dev.converge.replica.membership.state.Epochs;
-import dev.converge.replica.membership.state.ReplicasSettings;
-import dev.converge.replica.membership.suspension.Handover;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
@@ -25,7 +20,11 @@ import dev.converge.engine.internal.membership.RosterState;
 import dev.converge.replica.membership.codec.JoinCodec;
 import dev.converge.replica.membership.codec.MembershipCodec;
 import dev.converge.replica.membership.codec.Message;
+import dev.converge.replica.membership.finality.MembershipRecords;
 import dev.converge.replica.membership.frontier.LogSummary;
+import dev.converge.replica.membership.state.Epochs;
+import dev.converge.replica.membership.state.ReplicasSettings;
+import dev.converge.replica.membership.suspension.Handover;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;

@@ -1,13 +1,12 @@
 package dev.converge.replica.membership;
 
-import dev.converge.replica.membership.loss.LostLogs;
-import dev.converge.replica.membership.state.Epochs;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.membership.ReplicaSet;
+import dev.converge.replica.membership.loss.LostLogs;
+import dev.converge.replica.membership.state.Epochs;
 import dev.converge.replica.wire.LogEntry;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -52,11 +51,10 @@ class LostLogsTest {
   }
 
   private void awaitSettled() {
-    await(
-        () -> {
-          world.nodes().forEach(SimNode::start); // the simulation crashes some that restart
-          return world.nodes().stream().allMatch(LostLogsTest::isSettled);
-        });
+    await(() -> {
+      world.nodes().forEach(SimNode::start); // the simulation crashes some that restart
+      return world.nodes().stream().allMatch(LostLogsTest::isSettled);
+    });
     pass(1_000);
   }
 
@@ -282,28 +280,25 @@ class LostLogsTest {
         .withMessageContaining("--force");
     assertThat(awaited(replicas(a).retire(List.of("b"), true, Duration.ofSeconds(5))))
         .isCompleted();
-    await(
-        () -> {
-          a.start();
-          return isSettled(a);
-        });
+    await(() -> {
+      a.start();
+      return isSettled(a);
+    });
     write(a, "later");
     assertThat(replicas(a).isGivenUp(lost)).isTrue();
 
     ReplicaId former = b.disk().id;
     b.start();
-    await(
-        () -> {
-          b.start();
-          return !b.disk().id.equals(former);
-        });
+    await(() -> {
+      b.start();
+      return !b.disk().id.equals(former);
+    });
     awaitSettled();
     await(() -> a.disk().held.equals(b.disk().held));
     assertThat(a.disk().log(b.disk().id))
-        .anyMatch(
-            row ->
-                row.entry() instanceof LogEntry.Event event
-                    && String.valueOf(event.record().originId()).contains("only at b"));
+        .anyMatch(row ->
+            row.entry() instanceof LogEntry.Event event
+                && String.valueOf(event.record().originId()).contains("only at b"));
     assertThat(replicas(b).isGivenUp(lost)).isTrue();
   }
 

@@ -1,7 +1,5 @@
 package dev.converge.replica.membership;
 
-import dev.converge.replica.membership.state.Epochs;
-
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +8,7 @@ import dev.converge.engine.internal.membership.Admission;
 import dev.converge.engine.internal.membership.EpochChange;
 import dev.converge.engine.internal.membership.Membership;
 import dev.converge.replica.membership.codec.MembershipCodec;
+import dev.converge.replica.membership.state.Epochs;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;

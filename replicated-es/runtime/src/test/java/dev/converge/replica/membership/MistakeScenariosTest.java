@@ -1,15 +1,14 @@
 package dev.converge.replica.membership;
 
-import dev.converge.replica.membership.loss.LogAudit;
-import dev.converge.replica.membership.loss.Succession;
-import dev.converge.replica.membership.state.ReplicasStatus;
-import dev.converge.replica.membership.suspension.Handover;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.replica.membership.loss.LogAudit;
+import dev.converge.replica.membership.loss.Succession;
+import dev.converge.replica.membership.state.ReplicasStatus;
+import dev.converge.replica.membership.suspension.Handover;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;

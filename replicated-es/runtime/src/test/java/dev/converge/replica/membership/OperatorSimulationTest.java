@@ -1,11 +1,10 @@
 package dev.converge.replica.membership;
 
-import dev.converge.replica.membership.state.ReplicasStatus;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.replica.membership.SimMistakes.Kind;
 import dev.converge.replica.membership.SimRemedies.Remedy;
+import dev.converge.replica.membership.state.ReplicasStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -1,8 +1,5 @@
 package dev.converge.replica.membership;
 
-import dev.converge.replica.membership.state.Epochs;
-import dev.converge.replica.membership.suspension.Reopening;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -13,6 +10,8 @@ import dev.converge.engine.internal.membership.EpochChange;
 import dev.converge.engine.internal.membership.JoinRecord;
 import dev.converge.replica.membership.codec.MembershipCodec;
 import dev.converge.replica.membership.frontier.LogSummary;
+import dev.converge.replica.membership.state.Epochs;
+import dev.converge.replica.membership.suspension.Reopening;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
 import java.time.Duration;

@@ -1,10 +1,9 @@
 package dev.converge.replica.membership;
 
-import dev.converge.replica.membership.state.MajorityReads;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.replica.membership.state.MajorityReads;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

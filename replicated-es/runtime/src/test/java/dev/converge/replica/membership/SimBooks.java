@@ -1,7 +1,5 @@
 package dev.converge.replica.membership;
 
-import dev.converge.replica.membership.state.Epochs;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
@@ -11,8 +9,9 @@ import dev.converge.engine.internal.membership.Lineage;
 import dev.converge.engine.internal.membership.Membership;
 import dev.converge.engine.internal.membership.ReplicaSet;
 import dev.converge.engine.internal.membership.Roster;
-import dev.converge.replica.membership.codec.MembershipCodec;
 import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.replica.membership.codec.MembershipCodec;
+import dev.converge.replica.membership.state.Epochs;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
 import java.util.HashMap;
@@ -159,14 +158,13 @@ final class SimBooks {
     finals.merge(process.disk().id, time, HybridTimestamp::max);
     Map<String, Waiting> rows = waiting.computeIfAbsent(process.disk().id, id -> new HashMap<>());
     rows.values()
-        .removeIf(
-            row -> {
-              boolean isFinal = row.time().compareTo(time) <= 0;
-              if (isFinal) {
-                finalRows.putIfAbsent(row.name(), row.request());
-              }
-              return isFinal;
-            });
+        .removeIf(row -> {
+          boolean isFinal = row.time().compareTo(time) <= 0;
+          if (isFinal) {
+            finalRows.putIfAbsent(row.name(), row.request());
+          }
+          return isFinal;
+        });
   }
 
   private static String name(LogEntry.Event event, EventRecord record) {
@@ -288,30 +286,26 @@ final class SimBooks {
 
   /** Checks that a short session still selects each write of a retired log, or its copy. */
   void sessions(SimDisk disk, Lineage lineage) {
-    acknowledged.forEach(
-        (request, ack) -> {
-          if (world.hasMistakes
-              || gone.contains(ack)
-              || !lineage.retired().contains(ack.origin())) {
-            return;
-          }
-          VersionVector write = VersionVector.empty().with(ack.origin(), ack.lsn());
-          for (VersionVector session : List.of(write, write.merge(disk.held))) {
-            VersionVector rows = lineage.expand(lineage.shortenSession(session));
-            require(
-                rows.covers(write) || selects(rows, disk, request),
-                "the short form of " + session + " omits " + request);
-          }
-        });
+    acknowledged.forEach((request, ack) -> {
+      if (world.hasMistakes || gone.contains(ack) || !lineage.retired().contains(ack.origin())) {
+        return;
+      }
+      VersionVector write = VersionVector.empty().with(ack.origin(), ack.lsn());
+      for (VersionVector session : List.of(write, write.merge(disk.held))) {
+        VersionVector rows = lineage.expand(lineage.shortenSession(session));
+        require(
+            rows.covers(write) || selects(rows, disk, request),
+            "the short form of " + session + " omits " + request);
+      }
+    });
   }
 
   private static boolean selects(VersionVector rows, SimDisk disk, String request) {
     return disk.arrivals.stream()
-        .anyMatch(
-            row ->
-                row.lsn() <= rows.get(row.origin())
-                    && row.entry() instanceof LogEntry.Event event
-                    && request.equals(event.record().originId()));
+        .anyMatch(row ->
+            row.lsn() <= rows.get(row.origin())
+                && row.entry() instanceof LogEntry.Event event
+                && request.equals(event.record().originId()));
   }
 
   /** Checks at the end that no place in a log has two contents. */
@@ -335,27 +329,25 @@ final class SimBooks {
         names.add(name(event, record));
       }
     }
-    acknowledged.forEach(
-        (request, ack) -> {
-          if (!requests.contains(request)) {
-            require(!safe.contains(request), request + " was safe, and " + disk.id + " lacks it");
-            EpochChange end = retirementOf(ack.origin());
-            require(
-                gone.contains(ack)
-                    || (lost.contains(ack.origin())
-                        && (end == null || ack.lsn() > end.cutOff(ack.origin()))),
-                request
-                    + " was acknowledged as "
-                    + ack
-                    + " (retired by "
-                    + end
-                    + "), and "
-                    + disk.id
-                    + " lacks it");
-          }
-        });
-    finalRows.forEach(
-        (name, request) ->
-            require(names.contains(name), name + " was final, and " + disk.id + " lacks it"));
+    acknowledged.forEach((request, ack) -> {
+      if (!requests.contains(request)) {
+        require(!safe.contains(request), request + " was safe, and " + disk.id + " lacks it");
+        EpochChange end = retirementOf(ack.origin());
+        require(
+            gone.contains(ack)
+                || (lost.contains(ack.origin())
+                    && (end == null || ack.lsn() > end.cutOff(ack.origin()))),
+            request
+                + " was acknowledged as "
+                + ack
+                + " (retired by "
+                + end
+                + "), and "
+                + disk.id
+                + " lacks it");
+      }
+    });
+    finalRows.forEach((name, request) ->
+        require(names.contains(name), name + " was final, and " + disk.id + " lacks it"));
   }
 }

@@ -164,9 +164,8 @@ final class SimDisk {
 
   private Stream<EventRecord> events() {
     return arrivals.stream()
-        .flatMap(
-            row ->
-                row.entry() instanceof LogEntry.Event it ? Stream.of(it.record()) : Stream.empty());
+        .flatMap(row ->
+            row.entry() instanceof LogEntry.Event it ? Stream.of(it.record()) : Stream.empty());
   }
 
   Set<String> requests() {

@@ -1,11 +1,10 @@
 package dev.converge.replica.membership;
 
-import dev.converge.replica.membership.loss.LostEventRecovery;
-import dev.converge.replica.membership.state.Epochs;
-
 import dev.converge.engine.internal.membership.Membership;
 import dev.converge.engine.internal.membership.ReplicaSet;
 import dev.converge.replica.membership.codec.MembershipCodec;
+import dev.converge.replica.membership.loss.LostEventRecovery;
+import dev.converge.replica.membership.state.Epochs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

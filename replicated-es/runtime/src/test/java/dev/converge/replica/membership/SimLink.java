@@ -3,10 +3,10 @@ package dev.converge.replica.membership;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.frontier.Promise;
+import dev.converge.replica.clock.PeerClock;
 import dev.converge.replica.membership.codec.JoinCodec;
 import dev.converge.replica.replication.LinkSide;
 import dev.converge.replica.replication.MembershipSide;
-import dev.converge.replica.clock.PeerClock;
 import dev.converge.replica.replication.PeerException;
 import dev.converge.replica.wire.Forms;
 import dev.converge.replica.wire.LogRow;
@@ -344,15 +344,13 @@ final class SimLink implements LinkSide {
     if (!next.isEmpty()) {
       storing = true;
       log.store(next)
-          .whenComplete(
-              (done, error) ->
-                  process.run(
-                      () -> {
-                        storing = false;
-                        if (peer(name).up) {
-                          tell(name);
-                        }
-                      }));
+          .whenComplete((done, error) ->
+              process.run(() -> {
+                storing = false;
+                if (peer(name).up) {
+                  tell(name);
+                }
+              }));
     }
   }
 
@@ -424,12 +422,11 @@ final class SimLink implements LinkSide {
 
   @Override
   public void changed() {
-    peers.forEach(
-        (name, peer) -> {
-          if (peer.up) {
-            tell(name);
-          }
-        });
+    peers.forEach((name, peer) -> {
+      if (peer.up) {
+        tell(name);
+      }
+    });
   }
 
   @Override
@@ -463,18 +460,17 @@ final class SimLink implements LinkSide {
               handler == null
                   ? CompletableFuture.failedFuture(new PeerException("no " + topic))
                   : handler.answer(self, body);
-          reply.whenComplete(
-              (bytes, error) ->
-                  there.inSession(
-                      node.name(),
-                      (back, me) -> {
-                        if (error == null) {
-                          answer.complete(bytes);
-                        } else {
-                          answer.completeExceptionally(
-                              new PeerException(String.valueOf(error.getMessage())));
-                        }
-                      }));
+          reply.whenComplete((bytes, error) ->
+              there.inSession(
+                  node.name(),
+                  (back, me) -> {
+                    if (error == null) {
+                      answer.complete(bytes);
+                    } else {
+                      answer.completeExceptionally(
+                          new PeerException(String.valueOf(error.getMessage())));
+                    }
+                  }));
         });
     return answer;
   }

@@ -1,17 +1,16 @@
 package dev.converge.replica.membership;
 
-import dev.converge.replica.membership.state.Epochs;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.frontier.Promise;
 import dev.converge.engine.internal.membership.Lineage;
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.journal.RowListener;
 import dev.converge.replica.membership.codec.JoinCodec;
-import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.replica.membership.state.Epochs;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
@@ -94,21 +93,20 @@ final class SimLog implements ReplicaLog {
   private <T> CompletionStage<T> submit(Supplier<T> commit, boolean isState) {
     CompletableFuture<T> done = new CompletableFuture<>();
     queue.add(
-        new Job(
-            () -> {
-              try {
-                look();
-                if (hasGoneBack && !isState) {
-                  throw new JournalException("the database has gone back", null);
-                }
-                T value = commit.get();
-                disk.committed();
-                world.commits++;
-                return () -> done.complete(value);
-              } catch (RuntimeException e) {
-                return () -> done.completeExceptionally(e);
-              }
-            }));
+        new Job(() -> {
+          try {
+            look();
+            if (hasGoneBack && !isState) {
+              throw new JournalException("the database has gone back", null);
+            }
+            T value = commit.get();
+            disk.committed();
+            world.commits++;
+            return () -> done.complete(value);
+          } catch (RuntimeException e) {
+            return () -> done.completeExceptionally(e);
+          }
+        }));
     run();
     return done;
   }
@@ -174,27 +172,25 @@ final class SimLog implements ReplicaLog {
 
   @Override
   public CompletionStage<Promise> promise(HybridTimestamp time) {
-    return submit(
-        () -> {
-          disk.flush();
-          if (time.compareTo(disk.promise.time()) > 0) {
-            disk.promise = new Promise(disk.held.get(disk.id), time);
-          }
-          return disk.promise;
-        });
+    return submit(() -> {
+      disk.flush();
+      if (time.compareTo(disk.promise.time()) > 0) {
+        disk.promise = new Promise(disk.held.get(disk.id), time);
+      }
+      return disk.promise;
+    });
   }
 
   @Override
   public CompletionStage<Void> store(List<LogRow> rows) {
     underWay.addAll(rows);
-    return submit(
-        () -> {
-          underWay.removeAll(rows);
-          List<LogRow> news = new ArrayList<>(rows);
-          news.removeIf(row -> row.lsn() <= disk.held.get(row.origin()));
-          committed(news);
-          return null;
-        });
+    return submit(() -> {
+      underWay.removeAll(rows);
+      List<LogRow> news = new ArrayList<>(rows);
+      news.removeIf(row -> row.lsn() <= disk.held.get(row.origin()));
+      committed(news);
+      return null;
+    });
   }
 
   @Override
@@ -204,12 +200,11 @@ final class SimLog implements ReplicaLog {
 
   @Override
   public CompletionStage<LogRow> append(BiFunction<Promise, VersionVector, LogEntry> make) {
-    return submit(
-        () -> {
-          LogRow row = committed(List.of(own(make.apply(disk.promise, disk.held)))).get(0);
-          disk.flush();
-          return row;
-        });
+    return submit(() -> {
+      LogRow row = committed(List.of(own(make.apply(disk.promise, disk.held)))).get(0);
+      disk.flush();
+      return row;
+    });
   }
 
   @Override
@@ -235,12 +230,11 @@ final class SimLog implements ReplicaLog {
     VersionVector[] after = {VersionVector.empty()};
     lineage
         .shorten(disk.held)
-        .forEach(
-            (origin, lsn) -> {
-              if (!origin.equals(disk.id)) {
-                after[0] = after[0].with(origin, lsn);
-              }
-            });
+        .forEach((origin, lsn) -> {
+          if (!origin.equals(disk.id)) {
+            after[0] = after[0].with(origin, lsn);
+          }
+        });
     LogRow row = new LogRow(disk.id, disk.held.get(disk.id) + 1, after[0], entry, 0);
     SimBooks.require(
         heldAt(row).equals(disk.held.with(disk.id, row.lsn())),
@@ -250,13 +244,12 @@ final class SimLog implements ReplicaLog {
 
   /** Writes a local event, which is refused unless it is later than the promise. */
   CompletionStage<LogRow> write(LogEntry.Event event) {
-    return submit(
-        () -> {
-          if (EventRecordCodec.timeOf(event.encoded()).compareTo(disk.promise.time()) <= 0) {
-            throw new JournalException("fenced", null);
-          }
-          return committed(List.of(own(event))).get(0);
-        });
+    return submit(() -> {
+      if (EventRecordCodec.timeOf(event.encoded()).compareTo(disk.promise.time()) <= 0) {
+        throw new JournalException("fenced", null);
+      }
+      return committed(List.of(own(event))).get(0);
+    });
   }
 
   @Override
@@ -303,39 +296,36 @@ final class SimLog implements ReplicaLog {
 
   @Override
   public CompletionStage<Void> importBegin() {
-    return submit(
-        () -> {
-          disk.staged.clear();
-          return null;
-        });
+    return submit(() -> {
+      disk.staged.clear();
+      return null;
+    });
   }
 
   @Override
   public CompletionStage<Void> importPage(byte[] body) {
     List<LogRow> rows = JoinCodec.readRows(body);
-    return submit(
-        () -> {
-          disk.staged.addAll(rows);
-          return null;
-        });
+    return submit(() -> {
+      disk.staged.addAll(rows);
+      return null;
+    });
   }
 
   @Override
   public CompletionStage<Void> importEnd(VersionVector held, Map<String, byte[]> states) {
-    return submit(
-        () -> {
-          if (disk.held.get(disk.id) > 0) {
-            throw new JournalException("own rows are here", null);
-          }
-          disk.staged.forEach(row -> world.books().stored(disk, disk.store(row)));
-          disk.staged.clear();
-          if (!disk.held.equals(held)) {
-            throw new AssertionError("imported " + disk.held + ", said to be " + held);
-          }
-          disk.states.putAll(states);
-          disk.flush();
-          return null;
-        });
+    return submit(() -> {
+      if (disk.held.get(disk.id) > 0) {
+        throw new JournalException("own rows are here", null);
+      }
+      disk.staged.forEach(row -> world.books().stored(disk, disk.store(row)));
+      disk.staged.clear();
+      if (!disk.held.equals(held)) {
+        throw new AssertionError("imported " + disk.held + ", said to be " + held);
+      }
+      disk.states.putAll(states);
+      disk.flush();
+      return null;
+    });
   }
 
   @Override

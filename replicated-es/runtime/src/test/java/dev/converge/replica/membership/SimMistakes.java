@@ -1,8 +1,7 @@
 package dev.converge.replica.membership;
 
-import dev.converge.replica.membership.join.RestoredSet;
-
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.replica.membership.join.RestoredSet;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
 import java.time.Duration;

@@ -1,13 +1,12 @@
 package dev.converge.replica.membership;
 
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.membership.loss.LostEventRecovery;
 import dev.converge.replica.membership.state.MembershipException;
 import dev.converge.replica.membership.suspension.Handover;
 import dev.converge.replica.membership.suspension.Tail;
-
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.crdt.clock.VersionVector;
-import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.wire.Forms;
 import dev.converge.replica.wire.LogRow;
 import java.time.Duration;
@@ -164,12 +163,11 @@ final class SimNode {
       running
           .replicas()
           .depart(Duration.ofSeconds(1))
-          .thenRun(
-              () -> {
-                if (process == running) {
-                  crash();
-                }
-              });
+          .thenRun(() -> {
+            if (process == running) {
+              crash();
+            }
+          });
     }
   }
 

@@ -1,8 +1,5 @@
 package dev.converge.replica.membership;
 
-import dev.converge.replica.membership.state.ReplicasHost;
-import dev.converge.replica.membership.state.ReplicasSettings;
-
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -10,13 +7,15 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ContentHash;
 import dev.converge.engine.event.OriginId;
-import dev.converge.pekko.NodeClock;
-import dev.converge.replica.journal.ReplicaLog;
-import dev.converge.replica.clock.ClockLimit;
-import dev.converge.replica.replication.LostWrite;
-import dev.converge.replica.clock.MachineClock;
-import dev.converge.replica.threads.Scheduler;
 import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.pekko.NodeClock;
+import dev.converge.replica.clock.ClockLimit;
+import dev.converge.replica.clock.MachineClock;
+import dev.converge.replica.journal.ReplicaLog;
+import dev.converge.replica.membership.state.ReplicasHost;
+import dev.converge.replica.membership.state.ReplicasSettings;
+import dev.converge.replica.replication.LostWrite;
+import dev.converge.replica.threads.Scheduler;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
@@ -190,21 +189,18 @@ final class SimProcess implements ReplicasHost, Scheduler {
             key,
             new OriginId(request),
             CausalContext.of(dots.getOrDefault(key, VersionVector.empty())))
-        .whenComplete(
-            (row, error) -> {
-              if (error == null && !ended && replicas.refusesWrites() == null) {
-                world.books().acknowledged(request, row);
-                replicas
-                    .heldBy(
-                        0, VersionVector.empty().with(disk.id, row.lsn()), Duration.ofSeconds(2))
-                    .whenComplete(
-                        (safe, late) -> {
-                          if (late == null) {
-                            world.books().safe(request);
-                          }
-                        });
-              }
-            });
+        .whenComplete((row, error) -> {
+          if (error == null && !ended && replicas.refusesWrites() == null) {
+            world.books().acknowledged(request, row);
+            replicas
+                .heldBy(0, VersionVector.empty().with(disk.id, row.lsn()), Duration.ofSeconds(2))
+                .whenComplete((safe, late) -> {
+                  if (late == null) {
+                    world.books().safe(request);
+                  }
+                });
+          }
+        });
   }
 
   private final Map<String, Long> minted = new HashMap<>();
@@ -225,12 +221,11 @@ final class SimProcess implements ReplicasHost, Scheduler {
     byte[] hash = ContentHash.of(dot, time, context, 1, origin, payload).bytes();
     EventRecord record = new EventRecord(dot, time, context, 1, origin.value(), hash, payload);
     return log.write(new LogEntry.Event(key, EventRecordCodec.encode(record)))
-        .whenComplete(
-            (row, error) -> {
-              if (error != null) {
-                minted.remove(key);
-              }
-            });
+        .whenComplete((row, error) -> {
+          if (error != null) {
+            minted.remove(key);
+          }
+        });
   }
 
   // The host

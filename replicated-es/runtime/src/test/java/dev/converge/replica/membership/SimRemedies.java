@@ -1,7 +1,6 @@
 package dev.converge.replica.membership;
 
 import dev.converge.replica.membership.state.ReplicasStatus;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

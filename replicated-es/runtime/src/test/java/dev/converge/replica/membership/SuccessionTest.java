@@ -1,11 +1,10 @@
 package dev.converge.replica.membership;
 
-import dev.converge.replica.membership.loss.Succession;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.internal.membership.ReplicaSet;
+import dev.converge.replica.membership.loss.Succession;
 import dev.converge.replica.wire.LogEntry;
 import java.time.Duration;
 import java.util.List;

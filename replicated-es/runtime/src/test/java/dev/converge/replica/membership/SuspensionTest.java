@@ -1,5 +1,11 @@
 package dev.converge.replica.membership;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.internal.membership.Change;
+import dev.converge.engine.internal.membership.Roster;
 import dev.converge.replica.membership.loss.LostTails;
 import dev.converge.replica.membership.loss.UnconfirmedRows;
 import dev.converge.replica.membership.state.PeerSets;
@@ -7,13 +13,6 @@ import dev.converge.replica.membership.state.SetName;
 import dev.converge.replica.membership.suspension.Handover;
 import dev.converge.replica.membership.suspension.ReturnDelay;
 import dev.converge.replica.membership.suspension.SuspensionConsent;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.internal.membership.Change;
-import dev.converge.engine.internal.membership.Roster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;

@@ -1,11 +1,10 @@
 package dev.converge.replica.membership;
 
-import dev.converge.replica.membership.suspension.Handover;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.replica.membership.suspension.Handover;
 import dev.converge.replica.wire.LogEntry;
 import java.time.Duration;
 import java.util.HexFormat;

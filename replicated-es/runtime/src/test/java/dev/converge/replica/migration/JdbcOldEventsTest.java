@@ -1,12 +1,11 @@
 package dev.converge.replica.migration;
 
-import dev.converge.pekko.migration.OldEvent;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.pekko.migration.OldEvent;
 import java.io.InputStream;
 import java.io.NotSerializableException;
 import java.nio.charset.StandardCharsets;
@@ -101,19 +100,17 @@ class JdbcOldEventsTest {
             .withFallback(ConfigFactory.load());
     system =
         ActorSystem.create(
-            Behaviors.setup(
-                context ->
-                    Behaviors.receiveMessage(
-                        message -> {
-                          String id = message.getKey();
-                          ActorRef<Plain.Say> entity =
-                              context
-                                  .getChild(id)
-                                  .<ActorRef<Plain.Say>>map(child -> child.unsafeUpcast())
-                                  .orElseGet(() -> context.spawn(new Plain(id), id));
-                          entity.tell(message.getValue());
-                          return Behaviors.same();
-                        })),
+            Behaviors.setup(context ->
+                Behaviors.receiveMessage(message -> {
+                  String id = message.getKey();
+                  ActorRef<Plain.Say> entity =
+                      context
+                          .getChild(id)
+                          .<ActorRef<Plain.Say>>map(child -> child.unsafeUpcast())
+                          .orElseGet(() -> context.spawn(new Plain(id), id));
+                  entity.tell(message.getValue());
+                  return Behaviors.same();
+                })),
             "old",
             config);
   }

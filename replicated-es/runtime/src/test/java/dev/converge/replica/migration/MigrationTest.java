@@ -1,12 +1,11 @@
 package dev.converge.replica.migration;
 
-import dev.converge.pekko.migration.OldEvent;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.event.OriginId;
+import dev.converge.pekko.migration.OldEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

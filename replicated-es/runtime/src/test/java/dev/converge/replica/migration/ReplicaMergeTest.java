@@ -1,13 +1,12 @@
 package dev.converge.replica.migration;
 
-import dev.converge.pekko.migration.OldEvent;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.migration.OldEvent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -53,11 +52,9 @@ class ReplicaMergeTest {
 
   private List<ReplicaMerge.Next> merge() {
     Map<String, LongFunction<List<ReplicatedRow>>> pages = new TreeMap<>();
-    journals.forEach(
-        (name, rows) ->
-            pages.put(
-                name,
-                after -> rows.stream().filter(row -> row.sequence() > after).limit(7).toList()));
+    journals.forEach((name, rows) ->
+        pages.put(
+            name, after -> rows.stream().filter(row -> row.sequence() > after).limit(7).toList()));
     ReplicaMerge merge = new ReplicaMerge("T|1", pages);
     List<ReplicaMerge.Next> all = new ArrayList<>();
     for (ReplicaMerge.Next next = merge.next(); next != null; next = merge.next()) {
@@ -85,11 +82,8 @@ class ReplicaMergeTest {
         if (from.equals(to)) {
           Written event = write(from, 1_000 + step + 40L * NAMES.indexOf(from)); // skewed clocks
           written.add(event);
-          NAMES.forEach(
-              peer ->
-                  inFlight
-                      .computeIfAbsent(List.of(from, peer), key -> new ArrayList<>())
-                      .add(event));
+          NAMES.forEach(peer ->
+              inFlight.computeIfAbsent(List.of(from, peer), key -> new ArrayList<>()).add(event));
         } else if (!link.isEmpty()) {
           copy(link.remove(0), to);
         }

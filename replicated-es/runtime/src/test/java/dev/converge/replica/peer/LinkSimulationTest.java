@@ -448,11 +448,10 @@ class LinkSimulationTest {
         .allMatch(met -> met.ownLsn() == 100 && met.sameUpTo() == 37);
     assertThat(node.reports)
         .isNotEmpty()
-        .allMatch(
-            report ->
-                report.kind() == LinkReport.Kind.CONTRADICTION
-                    && report.lsn() == 38
-                    && report.origin().equals(self));
+        .allMatch(report ->
+            report.kind() == LinkReport.Kind.CONTRADICTION
+                && report.lsn() == 38
+                && report.origin().equals(self));
     LogRow there = world.node(1).log.row(self, 60).orElseThrow();
     assertThat(RowHash.of(there)).isEqualTo(RowHash.of(whole.row(self, 60).orElseThrow()));
   }
@@ -673,14 +672,9 @@ class LinkSimulationTest {
               message instanceof PeerMessage.Rows rows
                   ? new PeerMessage.Rows(
                       rows.rows().stream()
-                          .map(
-                              row ->
-                                  new LogRow(
-                                      row.origin(),
-                                      row.lsn(),
-                                      VersionVector.empty(),
-                                      row.entry(),
-                                      0))
+                          .map(row ->
+                              new LogRow(
+                                  row.origin(), row.lsn(), VersionVector.empty(), row.entry(), 0))
                           .toList(),
                       rows.endsFetch())
                   : message);

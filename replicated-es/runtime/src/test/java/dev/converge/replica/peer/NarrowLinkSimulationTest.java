@@ -27,21 +27,19 @@ class NarrowLinkSimulationTest {
     CATCH_UP(world -> whileAway(world, () -> write(world, 10_000, 100, 0))),
     CATCH_UP_WITH_TWO_WRITERS(world -> whileAway(world, () -> write(world, 10_000, 100, 0, 1))),
     CATCH_UP_OF_LARGE_ROWS(world -> whileAway(world, () -> write(world, 20, 60_000, 0, 1))),
-    CATCH_UP_WITHOUT_THE_WRITER(
-        world ->
-            whileAway(
-                world,
-                () -> {
-                  write(world, 10_000, 100, 0);
-                  world.cut(0, 2);
-                })),
-    CATCH_UP_WITH_A_RESTART(
-        world -> {
-          whileAway(world, () -> write(world, 8_000, 100, 0));
-          world.run(1_000);
-          world.node(2).crash();
-          world.node(2).start();
-        }),
+    CATCH_UP_WITHOUT_THE_WRITER(world ->
+        whileAway(
+            world,
+            () -> {
+              write(world, 10_000, 100, 0);
+              world.cut(0, 2);
+            })),
+    CATCH_UP_WITH_A_RESTART(world -> {
+      whileAway(world, () -> write(world, 8_000, 100, 0));
+      world.run(1_000);
+      world.node(2).crash();
+      world.node(2).start();
+    }),
     BURST(world -> write(world, 10_000, 100, 0)),
     BURST_AT_ALL_NODES(world -> write(world, 9_000, 100, 0, 1, 2));
 

@@ -37,11 +37,10 @@ class PeerLinkOverConnectionsTest extends PeerLinkTest {
   PeerTransport transport(String self) {
     PeerConnections mine =
         PeerConnections.start(system, self, ConnectionSettings.at("127.0.0.1", Secret.NONE));
-    connections.forEach(
-        (name, theirs) -> {
-          theirs.call(self, mine.address());
-          mine.call(name, theirs.address());
-        });
+    connections.forEach((name, theirs) -> {
+      theirs.call(self, mine.address());
+      mine.call(name, theirs.address());
+    });
     connections.put(self, mine);
     PeerTransport channel = mine.channel(0);
     return new PeerTransport() {
@@ -56,12 +55,11 @@ class PeerLinkOverConnectionsTest extends PeerLinkTest {
       @Override
       public void onReceive(Consumer<byte[]> receiver) {
         receivers.put(self, receiver);
-        channel.onReceive(
-            frame -> {
-              if (!isAway(self)) {
-                receiver.accept(frame);
-              }
-            });
+        channel.onReceive(frame -> {
+          if (!isAway(self)) {
+            receiver.accept(frame);
+          }
+        });
       }
 
       @Override

@@ -60,13 +60,12 @@ class PeerLinkTest {
     return new PeerTransport() {
       @Override
       public void send(String peer, byte[] frame) {
-        wire.execute(
-            () -> {
-              Consumer<byte[]> receiver = receivers.get(peer);
-              if (receiver != null && !isAway(peer) && !isAway(self)) {
-                receiver.accept(frame);
-              }
-            });
+        wire.execute(() -> {
+          Consumer<byte[]> receiver = receivers.get(peer);
+          if (receiver != null && !isAway(peer) && !isAway(self)) {
+            receiver.accept(frame);
+          }
+        });
       }
 
       @Override
@@ -159,14 +158,13 @@ class PeerLinkTest {
     List<Thread> writers = new ArrayList<>();
     for (Node node : List.of(a, b, c)) {
       Thread writer =
-          new Thread(
-              () -> {
-                for (int i = 0; i < 2_000; i++) {
-                  synchronized (node.log) {
-                    node.log.write("row " + i);
-                  }
-                }
-              });
+          new Thread(() -> {
+            for (int i = 0; i < 2_000; i++) {
+              synchronized (node.log) {
+                node.log.write("row " + i);
+              }
+            }
+          });
       writer.start();
       writers.add(writer);
     }
@@ -181,11 +179,10 @@ class PeerLinkTest {
     await().atMost(LIMIT).until(() -> a.status("b").acknowledged() == 2_000);
     await()
         .atMost(LIMIT)
-        .until(
-            () -> {
-              a.log.write("one more");
-              return a.status("b").roundTripMillis() >= 0;
-            });
+        .until(() -> {
+          a.log.write("one more");
+          return a.status("b").roundTripMillis() >= 0;
+        });
   }
 
   @Test
@@ -395,15 +392,12 @@ class PeerLinkTest {
     awaitEqual();
     assertThat(a.link.reports())
         .singleElement()
-        .satisfies(
-            report -> {
-              assertThat(report.kind()).isEqualTo(LinkReport.Kind.INCOMPATIBLE);
-              assertThat(report.detail())
-                  .contains(
-                      "b supports peer protocol versions 7 to 9",
-                      "this node 6 to 6",
-                      "Stop this node");
-            });
+        .satisfies(report -> {
+          assertThat(report.kind()).isEqualTo(LinkReport.Kind.INCOMPATIBLE);
+          assertThat(report.detail())
+              .contains(
+                  "b supports peer protocol versions 7 to 9", "this node 6 to 6", "Stop this node");
+        });
   }
 
   /** Delivers a message of b~1 to node a. */
@@ -422,11 +416,10 @@ class PeerLinkTest {
     Node a = new Node(log("a"), 0, "b");
     await()
         .atMost(LIMIT)
-        .until(
-            () -> {
-              receiveFromB(new Forms(2, 5));
-              return !a.link.reports().isEmpty();
-            });
+        .until(() -> {
+          receiveFromB(new Forms(2, 5));
+          return !a.link.reports().isEmpty();
+        });
     assertThat(a.link.reports().get(0).detail())
         .contains(
             "b supports peer protocol versions 2 to 5",

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.trace.Followed;
 import dev.converge.replica.trace.WriteTraces;
-import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
 import dev.converge.replica.wire.PeerMessage;

@@ -1,18 +1,17 @@
 package dev.converge.replica.region;
 
-import dev.converge.pekko.EntityAnswer;
-import dev.converge.pekko.EntityType;
-import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.SessionToken;
-import dev.converge.replica.Partition;
-import dev.converge.replica.Partitions;
-
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.entity.internal.builtin.CounterType;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.SessionToken;
+import dev.converge.replica.Partition;
+import dev.converge.replica.Partitions;
 import dev.converge.replica.partition.PartitionLayout;
 import dev.converge.replica.remote.Region;
 import dev.converge.replica.remote.TypeWire;

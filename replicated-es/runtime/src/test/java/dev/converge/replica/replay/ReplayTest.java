@@ -206,10 +206,10 @@ class ReplayTest {
 
   private static String export(EventRecord event) {
     return """
-        {"format":"converge-history","version":1,"type":"lines","id":"1"}
-        {"event":"%s"}
-        {"events":1}
-        """
+    {"format":"converge-history","version":1,"type":"lines","id":"1"}
+    {"event":"%s"}
+    {"events":1}
+    """
         .formatted(Base64.getEncoder().encodeToString(EventRecordCodec.encode(event)));
   }
 

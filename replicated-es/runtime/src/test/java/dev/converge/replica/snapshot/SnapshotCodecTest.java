@@ -11,9 +11,9 @@ import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
-import dev.converge.engine.internal.fold.CountedRequest;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.engine.internal.fold.CountedRequest;
 import dev.converge.engine.internal.fold.FoldCheckpoint;
 import dev.converge.engine.internal.fold.FoldOptions;
 import dev.converge.engine.internal.fold.FoldRules;
@@ -186,10 +186,9 @@ class SnapshotCodecTest {
       EntitySnapshot<Long, Long> snapshot =
           checkpoint(
               IntStream.range(0, requests)
-                  .mapToObj(
-                      i ->
-                          new CountedRequest(
-                              new OriginId("r" + i), new Dot(NODE, 1), new HybridTimestamp(i, 0)))
+                  .mapToObj(i ->
+                      new CountedRequest(
+                          new OriginId("r" + i), new Dot(NODE, 1), new HybridTimestamp(i, 0)))
                   .toList(),
               NumberedRequests.NONE);
       byte[] bytes = FORM.encode(snapshot);

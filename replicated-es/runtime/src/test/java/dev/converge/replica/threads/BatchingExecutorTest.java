@@ -73,13 +73,11 @@ class BatchingExecutorTest {
   @Test
   void a_runner_of_slow_tasks_lets_the_other_work_of_the_pool_go_first() {
     IntStream.range(0, 3)
-        .forEach(
-            i ->
-                executor.execute(
-                    () -> {
-                      ran.add(i);
-                      nanos += Duration.ofMillis(20).toNanos();
-                    }));
+        .forEach(i ->
+            executor.execute(() -> {
+              ran.add(i);
+              nanos += Duration.ofMillis(20).toNanos();
+            }));
     started.add(() -> ran.add(-1));
     while (!started.isEmpty()) {
       started.remove().run();
@@ -95,15 +93,14 @@ class BatchingExecutorTest {
       CountDownLatch quick = new CountDownLatch(100_000);
       CountDownLatch blocked = new CountDownLatch(5);
       for (int i = 0; i < 5; i++) {
-        real.execute(
-            () -> {
-              try {
-                quick.await();
-                blocked.countDown();
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-            });
+        real.execute(() -> {
+          try {
+            quick.await();
+            blocked.countDown();
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        });
       }
       IntStream.range(0, 100_000).parallel().forEach(i -> real.execute(quick::countDown));
       blocked.await();

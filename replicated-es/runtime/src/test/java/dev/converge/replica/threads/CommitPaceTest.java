@@ -29,13 +29,11 @@ class CommitPaceTest {
     IntStream.range(0, 8).forEach(writer -> pace.arrived());
     CountDownLatch waits = new CountDownLatch(1);
     CompletableFuture<Void> begun =
-        CompletableFuture.runAsync(
-            () ->
-                pace.await(
-                    () -> {
-                      waits.countDown();
-                      return false;
-                    }));
+        CompletableFuture.runAsync(() ->
+            pace.await(() -> {
+              waits.countDown();
+              return false;
+            }));
     waits.await();
 
     IntStream.range(8, 23).forEach(writer -> pace.arrived());
@@ -58,13 +56,11 @@ class CommitPaceTest {
     pace.confirmed(later, writers);
     CountDownLatch waits = new CountDownLatch(1);
     CompletableFuture<Void> begun =
-        CompletableFuture.runAsync(
-            () ->
-                pace.await(
-                    () -> {
-                      waits.countDown();
-                      return false;
-                    }));
+        CompletableFuture.runAsync(() ->
+            pace.await(() -> {
+              waits.countDown();
+              return false;
+            }));
     waits.await();
     return begun;
   }

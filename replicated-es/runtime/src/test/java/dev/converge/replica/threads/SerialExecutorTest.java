@@ -60,10 +60,9 @@ class SerialExecutorTest {
   @Test
   void an_error_ends_only_the_loop_of_its_task() {
     Error error = new StackOverflowError("expected by the test");
-    first.execute(
-        () -> {
-          throw error;
-        });
+    first.execute(() -> {
+      throw error;
+    });
 
     drain(second);
     assertThat(firstEnded).isCompletedWithValue(error);

@@ -58,14 +58,12 @@ class TaskGroupTest {
   @Test
   void an_exception_ends_nothing_and_an_error_ends_only_its_owner() {
     Error error = new StackOverflowError("expected by the test");
-    first.execute(
-        () -> {
-          throw error;
-        });
-    second.execute(
-        () -> {
-          throw new IllegalStateException("expected by the test");
-        });
+    first.execute(() -> {
+      throw error;
+    });
+    second.execute(() -> {
+      throw new IllegalStateException("expected by the test");
+    });
     queue(second, "b1");
 
     runPool();
@@ -92,11 +90,10 @@ class TaskGroupTest {
       for (int i = 0; i < 3; i++) {
         CompletableFuture<Boolean> began = new CompletableFuture<>();
         TaskGroup group = new TaskGroup("blocked", shared, 1, firstEnded);
-        group.execute(
-            () -> {
-              began.complete(true);
-              mayEnd.join();
-            });
+        group.execute(() -> {
+          began.complete(true);
+          mayEnd.join();
+        });
         assertThat(began.get(20, TimeUnit.SECONDS)).isTrue();
         blocked.add(group);
       }

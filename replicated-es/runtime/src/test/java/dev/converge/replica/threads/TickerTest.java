@@ -10,11 +10,10 @@ class TickerTest {
   private final List<Runnable> timers = new ArrayList<>();
   private final List<String> ran = new ArrayList<>();
   private final Ticker ticker =
-      new Ticker(
-          task -> {
-            timers.add(task);
-            return () -> timers.remove(task);
-          });
+      new Ticker(task -> {
+        timers.add(task);
+        return () -> timers.remove(task);
+      });
 
   @Test
   void tasks_share_one_timer_that_ends_with_the_last_of_them() {
@@ -31,10 +30,9 @@ class TickerTest {
 
   @Test
   void a_failing_task_does_not_stop_the_others() {
-    ticker.add(
-        () -> {
-          throw new IllegalStateException("expected by the test");
-        });
+    ticker.add(() -> {
+      throw new IllegalStateException("expected by the test");
+    });
     ticker.add(() -> ran.add("second"));
 
     timers.forEach(Runnable::run);

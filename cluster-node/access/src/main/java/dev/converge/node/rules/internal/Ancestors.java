@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.EntitySource;
 import dev.converge.node.security.access.TreeIndex;
@@ -15,7 +16,6 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
@@ -80,8 +80,7 @@ final class Ancestors {
     }
     CompletableFuture<Set<String>> groups =
         hiddenGrants.computeIfAbsent(
-            key,
-            _ -> completedFuture(key).thenCompose(it -> index.hiddenGrants(user.id(), it)));
+            key, _ -> completedFuture(key).thenCompose(it -> index.hiddenGrants(user.id(), it)));
     if (!groups.isDone() || groups.isCompletedExceptionally()) {
       throw new Unread(key);
     }
@@ -104,35 +103,32 @@ final class Ancestors {
   /** Works like {@link #chain} for one state of an entity. */
   CompletionStage<Chain> above(Chain.Link link) {
     return Chain.of(link)
-        .completeAsync(
-            key ->
-                index.link(
-                    key,
-                    level ->
-                        withoutDetails(key, states.read(key, from, level))
-                            .thenApply(content -> book.link(key, content))));
+        .completeAsync(key ->
+            index.link(
+                key,
+                level ->
+                    withoutDetails(key, states.read(key, from, level))
+                        .thenApply(content -> book.link(key, content))));
   }
 
   /** The reader of a child may not be a reader of an ancestor, whose error can quote its data. */
   private static <T> CompletionStage<T> withoutDetails(String ancestor, CompletionStage<T> read) {
-    return read.exceptionallyCompose(
-        error -> {
-          Throwable cause = Failures.cause(error);
-          boolean isIncompatible = cause instanceof IncompatibleDataException;
-          if (!(isIncompatible
-              || cause instanceof EntityDamagedException
-              || cause instanceof FoldException
-              || cause instanceof UserCodeException)) {
-            return failedFuture(error);
-          }
-          String message =
-              "an ancestor of type '%s' cannot be read on this node"
-                  .formatted(Keys.typeOf(ancestor));
-          return failedFuture(
-              isIncompatible
-                  ? new IncompatibleDataException(message, null)
-                  : new EntityDamagedException(message));
-        });
+    return read.exceptionallyCompose(error -> {
+      Throwable cause = Failures.cause(error);
+      boolean isIncompatible = cause instanceof IncompatibleDataException;
+      if (!(isIncompatible
+          || cause instanceof EntityDamagedException
+          || cause instanceof FoldException
+          || cause instanceof UserCodeException)) {
+        return failedFuture(error);
+      }
+      String message =
+          "an ancestor of type '%s' cannot be read on this node".formatted(Keys.typeOf(ancestor));
+      return failedFuture(
+          isIncompatible
+              ? new IncompatibleDataException(message, null)
+              : new EntityDamagedException(message));
+    });
   }
 
   CompletionStage<Void> loadAll(Collection<String> keys) {
@@ -144,8 +140,7 @@ final class Ancestors {
 
   private CompletionStage<Chain.Link> link(String key) {
     return reads
-        .computeIfAbsent(
-            key, _ -> states.read(key, from, ReadLevel.local()).toCompletableFuture())
+        .computeIfAbsent(key, _ -> states.read(key, from, ReadLevel.local()).toCompletableFuture())
         .thenApply(content -> book.link(key, content));
   }
 
@@ -160,22 +155,20 @@ final class Ancestors {
       Supplier<CompletionStage<T>> attempt) {
     return completedFuture(attempt)
         .thenCompose(Supplier::get)
-        .exceptionallyCompose(
-            error -> {
-              Throwable cause = error;
-              while (cause != null && !(cause instanceof Unread)) {
-                cause = cause.getCause();
-              }
-              if (!(cause instanceof Unread unread)) {
-                return failedFuture(error);
-              }
-              if (retries == 0) {
-                return failedFuture(
-                    new EntityUnavailableException(
-                        "the entity's parent keeps changing; retry", null));
-              }
-              return withoutDetails(unread.key, load.apply(unread.key))
-                  .thenCompose(_ -> retrying(retries - 1, load, attempt));
-            });
+        .exceptionallyCompose(error -> {
+          Throwable cause = error;
+          while (cause != null && !(cause instanceof Unread)) {
+            cause = cause.getCause();
+          }
+          if (!(cause instanceof Unread unread)) {
+            return failedFuture(error);
+          }
+          if (retries == 0) {
+            return failedFuture(
+                new EntityUnavailableException("the entity's parent keeps changing; retry", null));
+          }
+          return withoutDetails(unread.key, load.apply(unread.key))
+              .thenCompose(_ -> retrying(retries - 1, load, attempt));
+        });
   }
 }

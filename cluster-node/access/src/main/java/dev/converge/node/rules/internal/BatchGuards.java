@@ -1,10 +1,10 @@
 package dev.converge.node.rules.internal;
 
 import dev.converge.entity.internal.builtin.Document.Status;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.CommandUser;
 import dev.converge.replica.entity.command.CommandGuard;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

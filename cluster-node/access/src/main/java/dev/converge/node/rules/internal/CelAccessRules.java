@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.AccessDeniedException;
 import dev.converge.node.security.access.AccessRules;
@@ -14,7 +15,6 @@ import dev.converge.node.security.access.User;
 import dev.converge.pekko.EntityRef;
 import dev.converge.replica.entity.command.CommandGuard;
 import dev.converge.replica.entity.command.Guardable;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package dev.converge.node.rules.internal;
 
-import dev.converge.node.config.internal.AccessSettings;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.Problem;
+import dev.converge.node.config.internal.AccessSettings;
 import dev.converge.node.config.internal.RuleSettings;
-import dev.converge.node.types.GuardedType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.AccessRulesProvider;
+import dev.converge.node.types.GuardedType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,15 +42,14 @@ public final class CelRulesProvider implements AccessRulesProvider {
     settings
         .access()
         .rules()
-        .forEach(
-            (type, rules) -> {
-              if (!types.containsKey(type)) {
-                String what =
-                    "is a rule for an unknown entity type; the types are "
-                        + String.join(", ", types.keySet());
-                problems.add(rules.values().iterator().next().problem(what));
-              }
-            });
+        .forEach((type, rules) -> {
+          if (!types.containsKey(type)) {
+            String what =
+                "is a rule for an unknown entity type; the types are "
+                    + String.join(", ", types.keySet());
+            problems.add(rules.values().iterator().next().problem(what));
+          }
+        });
     RuleBook book = new RuleBook(settings, documents, wallMillis, problems::add);
     AccessSettings.requireNone(problems);
     return new CelAccessRules(book, new States(book, types), isLagging);

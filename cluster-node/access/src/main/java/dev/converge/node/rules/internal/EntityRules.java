@@ -3,13 +3,13 @@ package dev.converge.node.rules.internal;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.converge.entity.internal.builtin.Document.Status;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.rules.internal.Expression.Input;
 import dev.converge.node.rules.internal.Expression.Place;
 import dev.converge.node.security.access.AccessDeniedException;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.InvalidDocumentException;
 import dev.converge.node.security.access.User;
-import dev.converge.entity.internal.types.Keys;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ancestors returns the content of an ancestor by its key, and may throw if it lacks that
  */
-public record EntityRules(RuleBook book, String type, String id, Function<String, Content> ancestors) {
+public record EntityRules(
+    RuleBook book, String type, String id, Function<String, Content> ancestors) {
   /** Limits where users put an entity. Its descendants may end up deeper, and stay readable. */
   private static final int MAX_ANCESTORS = 64;
 

@@ -3,12 +3,12 @@ package dev.converge.node.rules.internal;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.entity.internal.builtin.Document;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.EntitySource;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -61,11 +61,10 @@ final class States {
     // Inside the stage, so that a closed partition fails it instead of throwing.
     return completedFuture(Keys.idOf(key))
         .thenCompose(same -> present(hosted, same, from, level))
-        .exceptionallyCompose(
-            error ->
-                Failures.cause(error) instanceof EntityErasedException
-                    ? completedFuture(Content.ABSENT)
-                    : CompletableFuture.<Content>failedFuture(error));
+        .exceptionallyCompose(error ->
+            Failures.cause(error) instanceof EntityErasedException
+                ? completedFuture(Content.ABSENT)
+                : CompletableFuture.<Content>failedFuture(error));
   }
 
   private <C, E, S> CompletionStage<Content> present(
@@ -75,10 +74,7 @@ final class States {
     boolean mustExist = book.isRelated(type);
     return from.get(hosted.type(), id)
         .get(level, null)
-        .thenApply(
-            answer ->
-                mustExist && answer.version().isEmpty()
-                    ? Content.ABSENT
-                    : of(type, answer.state()));
+        .thenApply(answer ->
+            mustExist && answer.version().isEmpty() ? Content.ABSENT : of(type, answer.state()));
   }
 }

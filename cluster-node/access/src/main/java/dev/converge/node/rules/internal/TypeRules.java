@@ -2,11 +2,11 @@ package dev.converge.node.rules.internal;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.entity.internal.builtin.Document.Status;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.rules.internal.Expression.Input;
 import dev.converge.node.security.access.AccessDeniedException;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.StoreLimitException;
-import dev.converge.entity.internal.types.Keys;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

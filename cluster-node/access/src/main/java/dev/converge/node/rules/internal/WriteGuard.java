@@ -2,11 +2,11 @@ package dev.converge.node.rules.internal;
 
 import dev.converge.entity.internal.builtin.Document;
 import dev.converge.entity.internal.builtin.Document.Status;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.CommandUser;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.replica.entity.command.CommandGuard;
-import dev.converge.entity.internal.types.Keys;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;

@@ -1,7 +1,5 @@
 package dev.converge.node.rules.internal;
 
-import dev.converge.node.rules.RulesTestKit;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
+import dev.converge.node.rules.RulesTestKit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -149,13 +148,13 @@ class ParentsTest {
 
   private static RulesTestKit wiki() throws InvalidConfigException {
     return kit("""
-            converge.access.folder {
-              parent { type = [board, folder], id = "doc.up", inherit = "!has(doc.private) || !doc.private" }
-              readers = "has(doc.guest) ? ['user:' + doc.guest] : []"
-              update = "'editor:' + rootId in user.groups && !has(root.archived)"
-              restore = "root.owner == user.id"
-            }
-            """)
+    converge.access.folder {
+      parent { type = [board, folder], id = "doc.up", inherit = "!has(doc.private) || !doc.private" }
+      readers = "has(doc.guest) ? ['user:' + doc.guest] : []"
+      update = "'editor:' + rootId in user.groups && !has(root.archived)"
+      restore = "root.owner == user.id"
+    }
+    """)
         .given("board", "a", json("{'owner':'ann'}"))
         .given("board", "b", json("{'owner':'bob'}"))
         .given("folder", "top", json("{'up':'board/a'}"))

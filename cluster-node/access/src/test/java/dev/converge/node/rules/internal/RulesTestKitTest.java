@@ -1,13 +1,12 @@
 package dev.converge.node.rules.internal;
 
-import dev.converge.node.rules.RulesTestKit;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.InvalidConfigException;
+import dev.converge.node.rules.RulesTestKit;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

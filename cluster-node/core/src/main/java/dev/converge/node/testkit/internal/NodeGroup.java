@@ -1,7 +1,5 @@
 package dev.converge.node.testkit.internal;
 
-import dev.converge.node.testkit.ClusterTestKit;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.ConvergeNode;
@@ -15,8 +13,9 @@ import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfigBuilder;
 import dev.converge.node.config.internal.NodeSettings;
-import dev.converge.node.lifecycle.internal.PortBlocks;
 import dev.converge.node.lifecycle.RunningNode;
+import dev.converge.node.lifecycle.internal.PortBlocks;
+import dev.converge.node.testkit.ClusterTestKit;
 import dev.converge.replica.connection.Secret;
 import dev.converge.replica.threads.Daemon;
 import java.io.IOException;
@@ -176,10 +175,9 @@ public final class NodeGroup {
    */
   public ConvergeNode node(int index) {
     return find(index)
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    peers.get(index).name() + " is stopped; restart it before you use it"));
+        .orElseThrow(() ->
+            new IllegalStateException(
+                peers.get(index).name() + " is stopped; restart it before you use it"));
   }
 
   /** Stops a node, if it runs. */
@@ -219,11 +217,10 @@ public final class NodeGroup {
   public static void inParallel(List<Integer> indexes, IntConsumer task) {
     CompletableFuture.allOf(
             indexes.stream()
-                .map(
-                    index ->
-                        CompletableFuture.runAsync(
-                            () -> task.accept(index),
-                            work -> Daemon.thread("test cluster", work).start()))
+                .map(index ->
+                    CompletableFuture.runAsync(
+                        () -> task.accept(index),
+                        work -> Daemon.thread("test cluster", work).start()))
                 .toArray(CompletableFuture<?>[]::new))
         .join();
   }

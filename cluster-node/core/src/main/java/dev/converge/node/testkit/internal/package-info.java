@@ -1,6 +1,4 @@
-/**
- * The nodes that test kits and examples start together.
- */
+/** The nodes that test kits and examples start together. */
 @NullMarked
 package dev.converge.node.testkit.internal;
 

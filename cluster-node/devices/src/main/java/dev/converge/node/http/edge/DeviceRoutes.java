@@ -81,17 +81,16 @@ final class DeviceRoutes {
     String device = name(call.key("device"));
     return directory
         .list(device, "", false, 1)
-        .thenApply(
-            page -> {
-              JsonNode first = page.path("devices").path(0);
-              if (!first.path("device").asText().equals(device)) {
-                throw Problem.notFound(
-                    "device '"
-                        + device
-                        + "' not found: it is not enrolled and has not synced recently");
-              }
-              return Responses.json(first);
-            });
+        .thenApply(page -> {
+          JsonNode first = page.path("devices").path(0);
+          if (!first.path("device").asText().equals(device)) {
+            throw Problem.notFound(
+                "device '"
+                    + device
+                    + "' not found: it is not enrolled and has not synced recently");
+          }
+          return Responses.json(first);
+        });
   }
 
   private CompletionStage<HttpResponse> enrol(Call call) {
@@ -113,17 +112,16 @@ final class DeviceRoutes {
     fields.end();
     return registry
         .enrol(device, reads, writes, who, isOperator, until)
-        .handle(
-            (token, error) -> {
-              if (error != null) {
-                throw Failures.cause(error) instanceof CommandRefusedException taken
-                    ? Problem.conflict(String.valueOf(taken.getMessage()))
-                    : Problem.of(error);
-              }
-              ObjectNode body = Json.object().put("device", device).put("token", token);
-              until.ifPresent(end -> body.put("until", end.toString()));
-              return Responses.json(body).withStatus(201);
-            });
+        .handle((token, error) -> {
+          if (error != null) {
+            throw Failures.cause(error) instanceof CommandRefusedException taken
+                ? Problem.conflict(String.valueOf(taken.getMessage()))
+                : Problem.of(error);
+          }
+          ObjectNode body = Json.object().put("device", device).put("token", token);
+          until.ifPresent(end -> body.put("until", end.toString()));
+          return Responses.json(body).withStatus(201);
+        });
   }
 
   /** Reads the expiry of a device's token; {@code latest} if the field is absent. */

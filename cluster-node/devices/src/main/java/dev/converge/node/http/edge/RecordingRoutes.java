@@ -60,12 +60,11 @@ final class RecordingRoutes {
     }
     Source<ByteString, ?> lines =
         StreamConverters.asOutputStream(WRITE_TIMEOUT)
-            .mapMaterializedValue(
-                out -> {
-                  inProgress.incrementAndGet();
-                  Daemon.thread("recording", () -> write(prefix, time, writes, out)).start();
-                  return out;
-                })
+            .mapMaterializedValue(out -> {
+              inProgress.incrementAndGet();
+              Daemon.thread("recording", () -> write(prefix, time, writes, out)).start();
+              return out;
+            })
             .via(watch.whileAllowed(Flow.<ByteString>create(), call.request(), call.who()));
     return completedFuture(HttpResponse.create().withBody(Body.chunked(MediaTypes.NDJSON, lines)));
   }

@@ -3,8 +3,8 @@ package dev.converge.node.http.edge;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.EventStream;
@@ -63,18 +63,16 @@ final class SyncEvents {
     return opened
         .thenCompose(
             _ -> link.respond(new Frame.Got(0, from.isEmpty() ? null : from, List.of(), 0)))
-        .thenApply(
-            first ->
-                EventStream.encoded(
-                    call,
-                    messages(link, checked(first)),
-                    (message, unsent) -> unsent.bytes(event(message))))
-        .whenComplete(
-            (_, error) -> {
-              if (error != null) {
-                link.close();
-              }
-            });
+        .thenApply(first ->
+            EventStream.encoded(
+                call,
+                messages(link, checked(first)),
+                (message, unsent) -> unsent.bytes(event(message))))
+        .whenComplete((_, error) -> {
+          if (error != null) {
+            link.close();
+          }
+        });
   }
 
   /** Only a caller that cannot write may share the readers' name with an enrolled device. */
@@ -99,22 +97,21 @@ final class SyncEvents {
             0,
             0);
     return link.respond(hello)
-        .thenAccept(
-            response -> {
-              Frame.Welcome welcome = (Frame.Welcome) checked(response).get(0);
-              if (!welcome.denied().isEmpty()) {
-                throw new Problem(
-                    ProblemType.FORBIDDEN,
-                    "the token does not grant access to "
-                        + type
-                        + " "
-                        + call.query("prefix", "")
-                        + "...");
-              }
-              if (!welcome.types().containsKey(type)) {
-                throw Problem.badParameter("type", "entity type '" + type + "' not found");
-              }
-            });
+        .thenAccept(response -> {
+          Frame.Welcome welcome = (Frame.Welcome) checked(response).get(0);
+          if (!welcome.denied().isEmpty()) {
+            throw new Problem(
+                ProblemType.FORBIDDEN,
+                "the token does not grant access to "
+                    + type
+                    + " "
+                    + call.query("prefix", "")
+                    + "...");
+          }
+          if (!welcome.types().containsKey(type)) {
+            throw Problem.badParameter("type", "entity type '" + type + "' not found");
+          }
+        });
   }
 
   /** Turns a problem into a status while the stream has not begun. */
@@ -145,11 +142,10 @@ final class SyncEvents {
     return Source.single(first)
         .concat(later)
         .merge(pushes(link), true)
-        .watchTermination(
-            (none, ended) -> {
-              StreamEnd.then(ended, link::close);
-              return none;
-            });
+        .watchTermination((none, ended) -> {
+          StreamEnd.then(ended, link::close);
+          return none;
+        });
   }
 
   /** Streams the messages that the gateway pushes, until the link is to be closed. */

@@ -66,13 +66,12 @@ final class SyncRoutes {
     boolean takesGzip = Accept.takesGzip(call.request());
     return connections
         .deviceRequest(gateway.respond(call.header(SESSION), call.who(), call.body()))
-        .thenApply(
-            message -> {
-              byte[] sent = takesGzip ? Compression.pack(message) : message;
-              metrics.sent(message.length, sent.length);
-              HttpResponse response = HttpResponse.create().withBody(MediaTypes.JSON, sent);
-              return Compression.isPacked(sent) ? response.addHeader(HttpHeader.GZIP) : response;
-            });
+        .thenApply(message -> {
+          byte[] sent = takesGzip ? Compression.pack(message) : message;
+          metrics.sent(message.length, sent.length);
+          HttpResponse response = HttpResponse.create().withBody(MediaTypes.JSON, sent);
+          return Compression.isPacked(sent) ? response.addHeader(HttpHeader.GZIP) : response;
+        });
   }
 
   private CompletionStage<HttpResponse> openStream(Call call) {

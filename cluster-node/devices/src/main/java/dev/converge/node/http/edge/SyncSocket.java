@@ -2,10 +2,10 @@ package dev.converge.node.http.edge;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.Compression;
 import dev.converge.edge.protocol.internal.Deltas;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.FrameProblem;
 import dev.converge.node.http.Call;
@@ -187,16 +187,15 @@ final class SyncSocket {
     private void push() {
       link.next()
           .thenCompose(next -> next.map(this::pushed).orElseGet(() -> completedFuture(false)))
-          .whenComplete(
-              (continues, error) -> {
-                if (error != null) {
-                  fail(error);
-                } else if (continues) {
-                  push();
-                } else {
-                  socket.close(WebSocket.NORMAL, "");
-                }
-              });
+          .whenComplete((continues, error) -> {
+            if (error != null) {
+              fail(error);
+            } else if (continues) {
+              push();
+            } else {
+              socket.close(WebSocket.NORMAL, "");
+            }
+          });
     }
 
     private CompletionStage<Boolean> pushed(List<Frame> frames) {
@@ -283,26 +282,23 @@ final class SyncSocket {
         CompletionStage<byte[]> response,
         SyncLink.Responses all,
         CompletableFuture<Boolean> settled) {
-      response.whenComplete(
-          (answer, error) -> {
-            settled.complete(true);
-            if (error != null) {
-              answered(error);
-              return;
-            }
-            int size = answer.length;
-            Failures.attempt(() -> socket.send(encode(answer)))
-                .whenComplete(
-                    (isSent, failure) -> {
-                      CompletionStage<byte[]> next =
-                          failure == null && isSent ? all.next(size) : null;
-                      if (next == null) {
-                        answered(failure);
-                      } else {
-                        send(next, all, settled);
-                      }
-                    });
-          });
+      response.whenComplete((answer, error) -> {
+        settled.complete(true);
+        if (error != null) {
+          answered(error);
+          return;
+        }
+        int size = answer.length;
+        Failures.attempt(() -> socket.send(encode(answer)))
+            .whenComplete((isSent, failure) -> {
+              CompletionStage<byte[]> next = failure == null && isSent ? all.next(size) : null;
+              if (next == null) {
+                answered(failure);
+              } else {
+                send(next, all, settled);
+              }
+            });
+      });
     }
 
     private void answered(@Nullable Throwable error) {
@@ -330,13 +326,12 @@ final class SyncSocket {
       settled
           .copy()
           .completeOnTimeout(false, SIGNAL_EVERY.toNanos(), TimeUnit.NANOSECONDS)
-          .thenAccept(
-              isSettled -> {
-                if (!isSettled) {
-                  aside.execute(link::signalProgress);
-                  signalProgress(settled, times - 1);
-                }
-              });
+          .thenAccept(isSettled -> {
+            if (!isSettled) {
+              aside.execute(link::signalProgress);
+              signalProgress(settled, times - 1);
+            }
+          });
     }
 
     /** Prepares a message, except for its delta encoding, which depends on the order of sending. */

@@ -2,6 +2,7 @@ package dev.converge.node.http.edge;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedAt;
@@ -15,7 +16,6 @@ import dev.converge.node.json.Json;
 import dev.converge.node.telemetry.ReadingCursor;
 import dev.converge.node.telemetry.TelemetryQuery;
 import dev.converge.node.telemetry.TelemetryService;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.telemetry.TelemetryType;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -27,12 +27,11 @@ final class Alarm {
       CompletableFuture<Boolean> started = new CompletableFuture<>();
       timer = started;
       firesAt = until;
-      started.thenAccept(
-          hasFired -> {
-            if (hasFired) {
-              fired(started);
-            }
-          });
+      started.thenAccept(hasFired -> {
+        if (hasFired) {
+          fired(started);
+        }
+      });
       started.completeOnTimeout(true, until - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
   }

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.access.GroupCheck;
 import dev.converge.node.access.UserGroups;
 import dev.converge.node.changes.KeyPage;
@@ -18,7 +19,6 @@ import dev.converge.node.sync.session.ListMemory.Start;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.SessionToken;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -121,12 +121,11 @@ final class ChangeLists {
             responseLimits.deferral(),
             () -> page(request),
             Page::cost)
-        .exceptionallyCompose(
-            error ->
-                Failures.cause(error) instanceof CallerScheduler.NoTurnException
-                        || UserGroups.isLag(error)
-                    ? completedFuture(Page.deferred(request.unchanged(wanted.finalTo()), 0))
-                    : CompletableFuture.failedFuture(error));
+        .exceptionallyCompose(error ->
+            Failures.cause(error) instanceof CallerScheduler.NoTurnException
+                    || UserGroups.isLag(error)
+                ? completedFuture(Page.deferred(request.unchanged(wanted.finalTo()), 0))
+                : CompletableFuture.failedFuture(error));
   }
 
   /** Discards a page during which a partition closed: its cursor would skip the failed reads. */
@@ -144,19 +143,17 @@ final class ChangeLists {
             ? fill(request, finalTo, null, null)
             : GroupCheck.repeated(() -> userPage(request, finalTo, held));
     return made.handle((_, _) -> wanted.isCurrent())
-        .thenCompose(
-            isCurrent -> {
-              if (!isCurrent) {
-                return page(request);
-              }
-              return made.thenApply(
-                  page -> {
-                    if (page.states() != null) {
-                      page.states().sent();
-                    }
-                    return page;
-                  });
-            });
+        .thenCompose(isCurrent -> {
+          if (!isCurrent) {
+            return page(request);
+          }
+          return made.thenApply(page -> {
+            if (page.states() != null) {
+              page.states().sent();
+            }
+            return page;
+          });
+        });
   }
 
   private CompletionStage<Page> userPage(Request request, long finalTo, GroupCursor held) {
@@ -165,17 +162,15 @@ final class ChangeLists {
     // Unlike the position of the index, this never lies inside a batch.
     VersionVector cut = request.open().isDevice() ? request.wanted().upTo() : null;
     return UserPage.begin(node, request.open(), request.wanted(), held)
-        .thenCompose(
-            user -> {
-              // States from before the user joined a group must not be sent.
-              if (request.open().isDevice() && !known.equals(user.user().groups())) {
-                lists.regroup(user.user().groups());
-                return userPage(request, finalTo, held);
-              }
-              return fill(request, finalTo, user, cut)
-                  .thenCompose(
-                      page -> page.hasContent() ? user.confirm(page) : completedFuture(page));
-            });
+        .thenCompose(user -> {
+          // States from before the user joined a group must not be sent.
+          if (request.open().isDevice() && !known.equals(user.user().groups())) {
+            lists.regroup(user.user().groups());
+            return userPage(request, finalTo, held);
+          }
+          return fill(request, finalTo, user, cut)
+              .thenCompose(page -> page.hasContent() ? user.confirm(page) : completedFuture(page));
+        });
   }
 
   /** Fills a page; {@code cut} is the latest position at which a user's list may end. */
@@ -205,44 +200,40 @@ final class ChangeLists {
     for (SelectedPartitions.Part whole : wanted.parts()) {
       SelectedPartitions.Part part = isCompleting ? whole.withoutLacking() : whole;
       listed =
-          listed.thenCompose(
-              others ->
-                  changedKeys.list(request.feed(), part, from, after, user).thenApply(others::and));
+          listed.thenCompose(others ->
+              changedKeys.list(request.feed(), part, from, after, user).thenApply(others::and));
     }
     wanted.requestFinality();
     int room = responseLimits.room(got);
     return listed
-        .thenCompose(
-            listing ->
-                new ChangesPage(
-                        states.newResponse(open),
-                        key -> forList(open, key, user, consistent),
-                        user,
-                        consistent,
-                        open,
-                        from,
-                        wanted.behind(),
-                        listing,
-                        room,
-                        responseLimits.timeout(),
-                        isBusy)
-                    .fill())
-        .thenCompose(
-            filled -> {
-              if (filled.discardIfSplit()) {
-                return completedFuture(Page.deferred(request.unchanged(0), filled.cost()));
-              }
-              Frame.Changes changes =
-                  filled.frame(got.ask(), upTo, fingerprint, finalTo, node.now());
-              if (consistent != null && changes.more()) {
-                open.lists()
-                    .continues(
-                        consistent.isTorn() ? null : start,
-                        user == null ? Set.of() : user.user().groups());
-              }
-              return finish(
-                  request, filled, changes, user, consistent, wanted.isLaggingFor(open, upTo));
-            });
+        .thenCompose(listing ->
+            new ChangesPage(
+                    states.newResponse(open),
+                    key -> forList(open, key, user, consistent),
+                    user,
+                    consistent,
+                    open,
+                    from,
+                    wanted.behind(),
+                    listing,
+                    room,
+                    responseLimits.timeout(),
+                    isBusy)
+                .fill())
+        .thenCompose(filled -> {
+          if (filled.discardIfSplit()) {
+            return completedFuture(Page.deferred(request.unchanged(0), filled.cost()));
+          }
+          Frame.Changes changes = filled.frame(got.ask(), upTo, fingerprint, finalTo, node.now());
+          if (consistent != null && changes.more()) {
+            open.lists()
+                .continues(
+                    consistent.isTorn() ? null : start,
+                    user == null ? Set.of() : user.user().groups());
+          }
+          return finish(
+              request, filled, changes, user, consistent, wanted.isLaggingFor(open, upTo));
+        });
   }
 
   private static CompletionStage<Page> finish(
@@ -268,19 +259,16 @@ final class ChangeLists {
     boolean isOutdated = consistent != null && consistent.isOutdated();
     CompletionStage<Frame.Changes> all =
         user == null ? completedFuture(own) : user.finish(request.got(), own);
-    return all.thenApply(
-        frame ->
-            new Page(
-                WaitingParts.withheldFrom(
-                    ended(frame, mustComplete || lacksPartition, isLagging),
-                    request,
-                    filled.urgent()),
-                filled.isDeferred(),
-                lacksPartition,
-                isOutdated,
-                filled.cost(),
-                user,
-                filled.states()));
+    return all.thenApply(frame ->
+        new Page(
+            WaitingParts.withheldFrom(
+                ended(frame, mustComplete || lacksPartition, isLagging), request, filled.urgent()),
+            filled.isDeferred(),
+            lacksPartition,
+            isOutdated,
+            filled.cost(),
+            user,
+            filled.states()));
   }
 
   private static Frame.Changes ended(Frame.Changes frame, boolean hasMore, boolean isLagging) {

@@ -3,6 +3,7 @@ package dev.converge.node.sync.gateway;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.changes.Interest;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
@@ -12,7 +13,6 @@ import dev.converge.node.sync.partition.DeviceTypes;
 import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.pekko.SessionToken;
 import dev.converge.replica.sql.IdOrder;
-import dev.converge.entity.internal.types.Keys;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -49,14 +49,13 @@ final class ChangedKeys {
     part.partition().requireConfirmed();
     return feed.after(
             part.partition(), from, user == null ? Interest.NO_RULES : user.user().groups())
-        .thenCompose(
-            routed -> {
-              if (routed.isEmpty()) {
-                return search(part, from, after, user);
-              }
-              metrics.lookup("memory");
-              return completedFuture(KeyPage.first(routed.get(), after, limit));
-            });
+        .thenCompose(routed -> {
+          if (routed.isEmpty()) {
+            return search(part, from, after, user);
+          }
+          metrics.lookup("memory");
+          return completedFuture(KeyPage.first(routed.get(), after, limit));
+        });
   }
 
   private CompletionStage<KeyPage> search(
@@ -84,14 +83,13 @@ final class ChangedKeys {
     }
     return partition
         .changed(position, want, after, limit)
-        .thenCompose(
-            indexed -> {
-              metrics.lookup(indexed.isPresent() ? "index" : "scan");
-              return indexed.isPresent()
-                  ? completedFuture(indexed.get())
-                  : all(partition, want.prefixes(), after)
-                      .thenApply(KeyPage.first(want.keys(), after, limit)::and);
-            });
+        .thenCompose(indexed -> {
+          metrics.lookup(indexed.isPresent() ? "index" : "scan");
+          return indexed.isPresent()
+              ? completedFuture(indexed.get())
+              : all(partition, want.prefixes(), after)
+                  .thenApply(KeyPage.first(want.keys(), after, limit)::and);
+        });
   }
 
   /** Lists the next entities of the journal, changed or not. */
@@ -105,16 +103,12 @@ final class ChangedKeys {
         // One after the other: thousands at once would hold up the lists of all other devices.
         String afterId = isBegun ? Keys.idOf(after) : "";
         all =
-            all.thenCompose(
-                others ->
-                    partition
-                        .ids(type.type(), Keys.idOf(prefix), afterId, limit)
-                        .thenApply(ids -> ids.stream().map(type.type()::key).toList())
-                        .thenApply(
-                            keys ->
-                                keys.isEmpty()
-                                    ? others
-                                    : others.and(KeyPage.first(keys, after, limit))));
+            all.thenCompose(others ->
+                partition
+                    .ids(type.type(), Keys.idOf(prefix), afterId, limit)
+                    .thenApply(ids -> ids.stream().map(type.type()::key).toList())
+                    .thenApply(keys ->
+                        keys.isEmpty() ? others : others.and(KeyPage.first(keys, after, limit))));
       }
     }
     return all;

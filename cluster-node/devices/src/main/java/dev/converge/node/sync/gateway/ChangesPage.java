@@ -2,9 +2,10 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.sync.gateway.EncodedStates.Encoded;
@@ -13,7 +14,6 @@ import dev.converge.node.sync.session.ScopedFilters;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.SessionToken;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -124,36 +124,31 @@ final class ChangesPage {
       boolean isFirst = reads.isEmpty();
       reads.add(
           read(key)
-              .thenApply(
-                  state -> {
-                    cost.addAndGet(READ_COST + state.size());
-                    return bytes.addAndGet(state.size()) <= ROUND_BYTES || isFirst
-                        ? state
-                        : DROPPED;
-                  }));
+              .thenApply(state -> {
+                cost.addAndGet(READ_COST + state.size());
+                return bytes.addAndGet(state.size()) <= ROUND_BYTES || isFirst ? state : DROPPED;
+              }));
     }
     CompletableFuture<Void> all = CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new));
     return all.handle((_, _) -> true)
         .completeOnTimeout(false, deadline - System.nanoTime(), TimeUnit.NANOSECONDS)
-        .thenCompose(
-            _ -> {
-              if (mustCutShort(all)) {
+        .thenCompose(_ -> {
+          if (mustCutShort(all)) {
+            take(reads);
+            isCutShort = !isFull();
+            return completedFuture(this);
+          }
+          return all.handle((_, error) -> error)
+              .thenCompose(error -> {
+                if (error != null && !isolate(reads)) {
+                  return CompletableFuture.failedFuture(error);
+                }
                 take(reads);
-                isCutShort = !isFull();
-                return completedFuture(this);
-              }
-              return all.handle((_, error) -> error)
-                  .thenCompose(
-                      error -> {
-                        if (error != null && !isolate(reads)) {
-                          return CompletableFuture.failedFuture(error);
-                        }
-                        take(reads);
-                        long fit = ROUND_BYTES * reads.size() / (1 + bytes.get());
-                        open.statesPerRound(Math.clamp(fit, 1, AT_ONCE));
-                        return fill();
-                      });
-            });
+                long fit = ROUND_BYTES * reads.size() / (1 + bytes.get());
+                open.statesPerRound(Math.clamp(fit, 1, AT_ONCE));
+                return fill();
+              });
+        });
   }
 
   private CompletableFuture<Encoded> read(String key) {

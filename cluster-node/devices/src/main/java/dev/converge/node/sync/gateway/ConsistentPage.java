@@ -3,6 +3,7 @@ package dev.converge.node.sync.gateway;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.RecentChanges;
 import dev.converge.node.security.access.User;
@@ -10,7 +11,6 @@ import dev.converge.node.sync.gateway.EncodedStates.Encoded;
 import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.SessionToken;
-import dev.converge.entity.internal.types.Keys;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -112,27 +112,25 @@ final class ConsistentPage {
     isOutdated = true;
     return states
         .at(key, open.hasCode(Keys.typeOf(key)), upTo)
-        .thenCompose(
-            then -> {
-              if (then.state().problem() != null) {
-                isTorn = true;
-                return completedFuture(latest);
-              }
-              return user == null ? completedFuture(then) : shownTo(user, key, then, latest);
-            });
+        .thenCompose(then -> {
+          if (then.state().problem() != null) {
+            isTorn = true;
+            return completedFuture(latest);
+          }
+          return user == null ? completedFuture(then) : shownTo(user, key, then, latest);
+        });
   }
 
   private CompletionStage<Encoded> shownTo(User user, String key, Encoded then, Encoded latest) {
     return new UserStates(node, ancestor -> states.at(ancestor, false, upTo))
         .shownTo(user, key, then, _ -> {})
-        .thenApply(
-            shown -> {
-              if (shown.state().problem() != null) {
-                isTorn = true;
-                return latest;
-              }
-              return shown.state().gone() ? LATER : then.decidedBy(latest.seen(), latest.readers());
-            });
+        .thenApply(shown -> {
+          if (shown.state().problem() != null) {
+            isTorn = true;
+            return latest;
+          }
+          return shown.state().gone() ? LATER : then.decidedBy(latest.seen(), latest.readers());
+        });
   }
 
   private boolean mayHaveLaterBatch(String key, Encoded latest) {

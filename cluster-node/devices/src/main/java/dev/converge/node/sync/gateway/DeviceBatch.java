@@ -2,11 +2,12 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.internal.BatchPart;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.internal.BatchPart;
 import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.engine.event.OriginId;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.User;
 import dev.converge.node.sync.partition.Commands;
@@ -14,7 +15,6 @@ import dev.converge.node.sync.partition.Refusals;
 import dev.converge.pekko.RunOptions;
 import dev.converge.replica.entity.LocalBatch;
 import dev.converge.replica.partition.PartitionLayout;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -208,10 +208,8 @@ final class DeviceBatch {
 
   private List<Verdict> forAll(Verdict it) {
     return parts.stream()
-        .map(
-            part ->
-                new Verdict(
-                    part.item().name(), it.is(), null, it.rule(), it.why(), null, it.after()))
+        .map(part ->
+            new Verdict(part.item().name(), it.is(), null, it.rule(), it.why(), null, it.after()))
         .toList();
   }
 }

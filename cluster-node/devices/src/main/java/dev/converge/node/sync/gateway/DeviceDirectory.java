@@ -87,16 +87,15 @@ public final class DeviceDirectory {
   private CompletionStage<JsonNode> ofRegion(String name, JsonNode query) {
     CompletionStage<List<JsonNode>> others = collect(peers, query, LIMIT.dividedBy(2));
     JsonNode own = local(query);
-    return others.thenApply(
-        responses -> {
-          List<JsonNode> reports = new ArrayList<>(responses);
-          reports.add(own);
-          ObjectNode report = Json.object().put("node", name).put("online", online(reports));
-          latest(reports).values().stream()
-              .limit(Math.min(query.path("limit").asInt(), MAX_PAGE + 1))
-              .forEach(report.putArray("devices")::add);
-          return report;
-        });
+    return others.thenApply(responses -> {
+      List<JsonNode> reports = new ArrayList<>(responses);
+      reports.add(own);
+      ObjectNode report = Json.object().put("node", name).put("online", online(reports));
+      latest(reports).values().stream()
+          .limit(Math.min(query.path("limit").asInt(), MAX_PAGE + 1))
+          .forEach(report.putArray("devices")::add);
+      return report;
+    });
   }
 
   /** Returns the reports of the peers that respond in time. */
@@ -106,10 +105,9 @@ public final class DeviceDirectory {
     for (String peer : whom.peers()) {
       reports.add(
           whom.ask(peer, TOPIC, FrameCodec.bytes(query), limit)
-              .thenApply(
-                  response ->
-                      Optional.of(
-                          FrameCodec.json(Compression.unpack(response, Limits.DEFAULT.message()))))
+              .thenApply(response ->
+                  Optional.of(
+                      FrameCodec.json(Compression.unpack(response, Limits.DEFAULT.message()))))
               .exceptionally(_ -> Optional.empty())
               .toCompletableFuture());
     }
@@ -141,11 +139,10 @@ public final class DeviceDirectory {
         .thenCombine(
             collect(regions, query, LIMIT),
             (near, far) -> Stream.of(List.of(own), near, far).flatMap(List::stream).toList())
-        .thenCompose(
-            reports ->
-                registry
-                    .names(prefix, after, names)
-                    .thenCompose(registered -> page(reports, registered, limit)));
+        .thenCompose(reports ->
+            registry
+                .names(prefix, after, names)
+                .thenCompose(registered -> page(reports, registered, limit)));
   }
 
   private JsonNode local(JsonNode query) {
@@ -205,17 +202,16 @@ public final class DeviceDirectory {
   private CompletableFuture<Void> addEntry(ObjectNode device) {
     return registry
         .find(device.path("device").asText())
-        .thenAccept(
-            entry -> {
-              device.put("enrolled", entry.hasEnrolled()).put("revoked", entry.revoked());
-              if (entry.hasEnrolled()) {
-                device.put("enrolledBy", entry.by());
-                if (entry.until() != 0) {
-                  device.put("until", Instant.ofEpochMilli(entry.until()).toString());
-                }
-                entry.types().forEach(device.putArray("scopes")::add);
-                entry.writes().forEach(device.putArray("writes")::add);
-              }
-            });
+        .thenAccept(entry -> {
+          device.put("enrolled", entry.hasEnrolled()).put("revoked", entry.revoked());
+          if (entry.hasEnrolled()) {
+            device.put("enrolledBy", entry.by());
+            if (entry.until() != 0) {
+              device.put("until", Instant.ofEpochMilli(entry.until()).toString());
+            }
+            entry.types().forEach(device.putArray("scopes")::add);
+            entry.writes().forEach(device.putArray("writes")::add);
+          }
+        });
   }
 }

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.edge.protocol.internal.Digest;
 import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.sync.gateway.EncodedStates.Encoded;
@@ -12,7 +13,6 @@ import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.session.GatewaySession;
 import dev.converge.node.sync.session.OpenSession;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -121,15 +121,14 @@ final class DigestCheck {
       spend(READ_COST);
       return partition
           .ids(type.type(), prefix, after, PAGE)
-          .thenCompose(
-              ids -> {
-                spend(ids.size());
-                ids.forEach(id -> offer(type.type().key(id)));
-                require(keys.size() <= MOST_STATES);
-                return ids.size() < PAGE
-                    ? CompletableFuture.allOf()
-                    : list(partition, type, prefix, ids.get(PAGE - 1));
-              });
+          .thenCompose(ids -> {
+            spend(ids.size());
+            ids.forEach(id -> offer(type.type().key(id)));
+            require(keys.size() <= MOST_STATES);
+            return ids.size() < PAGE
+                ? CompletableFuture.allOf()
+                : list(partition, type, prefix, ids.get(PAGE - 1));
+          });
     }
 
     private void offer(String key) {
@@ -151,18 +150,14 @@ final class DigestCheck {
         reads.add(
             states
                 .latest(key, open.hasCode(Keys.typeOf(key)))
-                .thenAccept(
-                    state -> {
-                      spend(state.size() / BYTES_PER_COST);
-                      digest.updateAndGet(sum -> with(sum, key, state));
-                    }));
+                .thenAccept(state -> {
+                  spend(state.size() / BYTES_PER_COST);
+                  digest.updateAndGet(sum -> with(sum, key, state));
+                }));
       }
       return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
-          .thenCompose(
-              _ ->
-                  sum(
-                      left.subList(next.size(), left.size()),
-                      Objects.requireNonNull(digest.get())));
+          .thenCompose(_ ->
+              sum(left.subList(next.size(), left.size()), Objects.requireNonNull(digest.get())));
     }
 
     private Digest with(Digest digest, String key, Encoded encoded) {

@@ -2,8 +2,8 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.internal.Digest;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.Digest;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.changes.LogPositions;
 import dev.converge.node.metrics.SyncMetrics;
@@ -78,18 +78,17 @@ final class Downstream {
     open.activity().behind(0);
     return new RoutedPoll(node, states, open, feed, from, got, responseLimits, until)
         .run()
-        .thenCompose(
-            changes -> {
-              if (changes != null) {
-                metrics.lookup("memory");
-                return completedFuture(changes);
-              }
-              SessionFeed.Access access = from.access();
-              return open.state().hasReplaced(feed.wanted.want()) || open.state().end() != null
-                  ? completedFuture(
-                      new Frame.Changes(got.ask(), List.of(), from.text(), from.finalTo(), false))
-                  : changes(open, got, from.cursor(), access == null ? null : access.held(), until);
-            });
+        .thenCompose(changes -> {
+          if (changes != null) {
+            metrics.lookup("memory");
+            return completedFuture(changes);
+          }
+          SessionFeed.Access access = from.access();
+          return open.state().hasReplaced(feed.wanted.want()) || open.state().end() != null
+              ? completedFuture(
+                  new Frame.Changes(got.ask(), List.of(), from.text(), from.finalTo(), false))
+              : changes(open, got, from.cursor(), access == null ? null : access.held(), until);
+        });
   }
 
   private static long deadline(Frame.Got got) {
@@ -128,21 +127,19 @@ final class Downstream {
         request.got().delay() > 0 ? request.feed().next(request.from()) : CompletableFuture.allOf();
     return lists
         .next(request)
-        .thenCompose(
-            page -> {
-              if (!page.lacksPartition() && !page.isDeferred()) {
-                return sendOrWait(request, page, wake, until);
-              }
-              wake.complete(null);
-              // Without a partition, the device asks again at once.
-              boolean mayRetry = !page.lacksPartition() && page.changes().items().isEmpty();
-              return afterDeferral(began)
-                  .thenCompose(
-                      _ ->
-                          mayRetry && mayWait(request, until)
-                              ? poll(request, until)
-                              : completedFuture(page.changes()));
-            })
+        .thenCompose(page -> {
+          if (!page.lacksPartition() && !page.isDeferred()) {
+            return sendOrWait(request, page, wake, until);
+          }
+          wake.complete(null);
+          // Without a partition, the device asks again at once.
+          boolean mayRetry = !page.lacksPartition() && page.changes().items().isEmpty();
+          return afterDeferral(began)
+              .thenCompose(_ ->
+                  mayRetry && mayWait(request, until)
+                      ? poll(request, until)
+                      : completedFuture(page.changes()));
+        })
         .whenComplete((_, _) -> wake.complete(null));
   }
 
@@ -172,11 +169,10 @@ final class Downstream {
     }
     open.state().wakeOnNotification(wake);
     return wake.completeOnTimeout(null, until - System.nanoTime(), TimeUnit.NANOSECONDS)
-        .thenCompose(
-            _ ->
-                open.state().forget(wake) && open.state().attachment() == feed
-                    ? poll(request, until)
-                    : completedFuture(page.changes()));
+        .thenCompose(_ ->
+            open.state().forget(wake) && open.state().attachment() == feed
+                ? poll(request, until)
+                : completedFuture(page.changes()));
   }
 
   private CompletionStage<Boolean> afterDeferral(long began) {

@@ -7,26 +7,27 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.FrameCodec;
-import dev.converge.engine.internal.fold.UserCode;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.engine.internal.fold.UserCode;
+import dev.converge.entity.internal.builtin.Document;
+import dev.converge.entity.internal.builtin.KeyedJson;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.changes.LogPositions;
 import dev.converge.node.changes.RecentChanges;
 import dev.converge.node.entity.Cart;
-import dev.converge.entity.internal.builtin.Document;
-import dev.converge.node.types.GuardedType;
 import dev.converge.node.entity.HostedType;
-import dev.converge.entity.internal.builtin.KeyedJson;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.sync.partition.DeviceTypes;
 import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.session.OpenSession;
+import dev.converge.node.types.GuardedType;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityUnavailableException;
@@ -38,7 +39,6 @@ import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.memory.DecodedSize;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
@@ -203,11 +203,10 @@ final class EncodedStates {
             .run(1, () -> read(partition, type, Keys.idOf(key), level, code))
             // The polls that wait for the state would otherwise run in the entity's turn.
             .thenApplyAsync(state -> state.orElseThrow(ReadDeferredException::new), node.executor())
-            .exceptionallyCompose(
-                error ->
-                    isTransient(Failures.cause(error))
-                        ? CompletableFuture.failedFuture(error)
-                        : completedFuture(unavailable(key, Failures.cause(error))))
+            .exceptionallyCompose(error ->
+                isTransient(Failures.cause(error))
+                    ? CompletableFuture.failedFuture(error)
+                    : completedFuture(unavailable(key, Failures.cause(error))))
             .toCompletableFuture();
     return cached(name, at, result);
   }
@@ -250,11 +249,10 @@ final class EncodedStates {
     boolean isReached =
         node.findFor(Keys.idOf(key)).filter(it -> it.recent().upTo().covers(position)).isPresent();
     return latest(key, false)
-        .thenCompose(
-            state ->
-                !state.isComplete() || (isReached && token.covers(state.seen()))
-                    ? completedFuture(shown(state))
-                    : foldedAt(key, token));
+        .thenCompose(state ->
+            !state.isComplete() || (isReached && token.covers(state.seen()))
+                ? completedFuture(shown(state))
+                : foldedAt(key, token));
   }
 
   /** Folds an entity once at a time, since one that changes constantly is always ahead. */
@@ -285,11 +283,10 @@ final class EncodedStates {
       Name name, VersionVector at, CompletableFuture<Encoded> result) {
     Read begun = new Read(at, result, 0);
     reads.put(name, begun);
-    return result.thenApply(
-        found -> {
-          reads.asMap().replace(name, begun, new Read(at, result, found.size()));
-          return found;
-        });
+    return result.thenApply(found -> {
+      reads.asMap().replace(name, begun, new Read(at, result, found.size()));
+      return found;
+    });
   }
 
   /** Returns whether a read's failure may be transient, or specific to this node. */
@@ -354,21 +351,20 @@ final class EncodedStates {
     return partition
         .read(type.type(), id, level, LIMIT)
         .thenApply(response -> withLink(encode(type, id, response, code), response))
-        .exceptionallyCompose(
-            error -> {
-              if (!(Failures.cause(error) instanceof EntityErasedException erased)) {
-                return CompletableFuture.failedFuture(error);
-              }
-              SessionToken seen = SessionToken.of(partition.held());
-              String why = String.valueOf(erased.getMessage());
-              return completedFuture(
-                  new Encoded(
-                      EntityState.erased(type.type().name(), id, seen.text(), 0, why),
-                      seen,
-                      null,
-                      0,
-                      false));
-            });
+        .exceptionallyCompose(error -> {
+          if (!(Failures.cause(error) instanceof EntityErasedException erased)) {
+            return CompletableFuture.failedFuture(error);
+          }
+          SessionToken seen = SessionToken.of(partition.held());
+          String why = String.valueOf(erased.getMessage());
+          return completedFuture(
+              new Encoded(
+                  EntityState.erased(type.type().name(), id, seen.text(), 0, why),
+                  seen,
+                  null,
+                  0,
+                  false));
+        });
   }
 
   private Encoded withLink(Encoded encoded, EntityAnswer<?> response) {

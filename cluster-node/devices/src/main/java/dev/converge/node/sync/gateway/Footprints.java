@@ -9,6 +9,7 @@ import dev.converge.edge.protocol.internal.BatchPart;
 import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.entity.internal.builtin.Document;
 import dev.converge.entity.internal.builtin.Document.Status;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.AccessRules.Parent;
 import dev.converge.node.security.access.Chain;
@@ -17,7 +18,6 @@ import dev.converge.node.sync.partition.DeviceTypes;
 import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.session.HeldWrites.Footprint;
 import dev.converge.pekko.ReadLevel;
-import dev.converge.entity.internal.types.Keys;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Objects;
@@ -73,19 +73,14 @@ final class Footprints {
     }
     JsonNode command = BatchPart.unwrapped(item.command());
     return read(key)
-        .thenCompose(
-            state ->
-                state instanceof Document.State document
-                        && PREDICTABLE.contains(command.path("command").asText())
-                    ? visibleAncestors(link(key, state), user)
-                        .thenCompose(
-                            before ->
-                                path(
-                                        parentAfter(
-                                            key, before.isPresent() ? document : null, command),
-                                        user)
-                                    .thenApply(after -> union(before.orElse(Set.of()), after)))
-                    : completedFuture(node.rules().ancestorTypes(item.type())));
+        .thenCompose(state ->
+            state instanceof Document.State document
+                    && PREDICTABLE.contains(command.path("command").asText())
+                ? visibleAncestors(link(key, state), user)
+                    .thenCompose(before ->
+                        path(parentAfter(key, before.isPresent() ? document : null, command), user)
+                            .thenApply(after -> union(before.orElse(Set.of()), after)))
+                : completedFuture(node.rules().ancestorTypes(item.type())));
   }
 
   private @Nullable String parentAfter(
@@ -116,11 +111,10 @@ final class Footprints {
   private CompletionStage<Optional<Set<String>>> visibleAncestors(Chain.Link entity, User user) {
     return Chain.of(entity)
         .completeAsync(this::stored)
-        .thenApply(
-            chain ->
-                user.isInAny(chain.readers())
-                    ? Optional.of(Set.copyOf(chain.ancestors()))
-                    : Optional.empty());
+        .thenApply(chain ->
+            user.isInAny(chain.readers())
+                ? Optional.of(Set.copyOf(chain.ancestors()))
+                : Optional.empty());
   }
 
   private CompletionStage<Chain.Link> stored(String key) {

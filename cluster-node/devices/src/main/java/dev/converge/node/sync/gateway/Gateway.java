@@ -2,22 +2,22 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.Compression;
 import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.FrameProblem;
 import dev.converge.edge.protocol.internal.Limits;
 import dev.converge.node.access.GroupChanges;
 import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.history.ConflictFormat;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.load.CallerScheduler;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.recording.RecordedExchange;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.store.StoreLimitException;
-import dev.converge.node.history.ConflictFormat;
 import dev.converge.node.sync.partition.DeviceTypes;
 import dev.converge.node.sync.partition.EntityCommands;
 import dev.converge.node.sync.partition.GatewayNode;
@@ -229,18 +229,16 @@ public final class Gateway implements AutoCloseable {
     CompletableFuture<byte[]> response = new CompletableFuture<>();
     run(exchange, message)
         .thenApply(frames -> FrameCodec.write(exchange.onResponse.apply(frames)))
-        .whenComplete(
-            (bytes, error) -> {
-              response.complete(
-                  error == null ? bytes : FrameCodec.write(List.of(failed(exchange, error))));
-              exchange.responded.complete(null);
-            });
+        .whenComplete((bytes, error) -> {
+          response.complete(
+              error == null ? bytes : FrameCodec.write(List.of(failed(exchange, error))));
+          exchange.responded.complete(null);
+        });
     return response;
   }
 
   CompletionStage<List<Frame>> respond(Exchange exchange, List<Frame> message) {
-    return run(exchange, message)
-        .whenComplete((_, _) -> exchange.responded.complete(null));
+    return run(exchange, message).whenComplete((_, _) -> exchange.responded.complete(null));
   }
 
   private static List<Frame> bounded(List<Frame> message) {
@@ -308,21 +306,20 @@ public final class Gateway implements AutoCloseable {
     } catch (RuntimeException | Error e) {
       taken = CompletableFuture.failedFuture(e);
     }
-    taken.whenComplete(
-        (frames, error) -> {
-          try {
-            exchange.response.addAll(
-                error == null
-                    ? frames
-                    : List.of(
-                        frame instanceof Frame.Read read
-                            ? new Frame.Answer(read.ask(), null, failed(exchange, error))
-                            : failed(exchange, error)));
-            runFrom(index + 1, exchange, message, began, response);
-          } catch (RuntimeException | Error e) {
-            response.completeExceptionally(e);
-          }
-        });
+    taken.whenComplete((frames, error) -> {
+      try {
+        exchange.response.addAll(
+            error == null
+                ? frames
+                : List.of(
+                    frame instanceof Frame.Read read
+                        ? new Frame.Answer(read.ask(), null, failed(exchange, error))
+                        : failed(exchange, error)));
+        runFrom(index + 1, exchange, message, began, response);
+      } catch (RuntimeException | Error e) {
+        response.completeExceptionally(e);
+      }
+    });
   }
 
   private void report(Exchange exchange, List<Frame> message, long began) {
@@ -336,11 +333,10 @@ public final class Gateway implements AutoCloseable {
       }
     }
     node.recording()
-        .ifPresent(
-            recorder ->
-                recorder.offer(
-                    new RecordedExchange(
-                        exchange.device, began, node.now(), message, exchange.response)));
+        .ifPresent(recorder ->
+            recorder.offer(
+                new RecordedExchange(
+                    exchange.device, began, node.now(), message, exchange.response)));
   }
 
   private static CompletionStage<List<Frame>> reply(Frame... frames) {

@@ -2,8 +2,8 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.Limits;
 import dev.converge.node.config.internal.LowestClients;
 import dev.converge.node.metrics.SyncMetrics;
@@ -92,26 +92,23 @@ final class Handshakes {
     }
     exchange.device = hello.device();
     return recordOf(hello.device(), exchange.who)
-        .thenCompose(
-            record ->
-                refusal(exchange.who, hello, record)
-                    .<CompletionStage<Frame>>map(refusal -> completedFuture(refusal))
-                    .orElseGet(
-                        () ->
-                            historyVerifier
-                                .check(hello)
-                                .thenApply(history -> admit(exchange, hello, record, history))));
+        .thenCompose(record ->
+            refusal(exchange.who, hello, record)
+                .<CompletionStage<Frame>>map(refusal -> completedFuture(refusal))
+                .orElseGet(() ->
+                    historyVerifier
+                        .check(hello)
+                        .thenApply(history -> admit(exchange, hello, record, history))));
   }
 
   /** Returns the entry that binds a caller. A reader has none, and needs no registry. */
   private CompletionStage<DeviceRecord> recordOf(String device, Principal who) {
     return node.device(device)
         .thenApply(record -> record.appliedTo(device, who))
-        .exceptionallyCompose(
-            error ->
-                DeviceRecord.isReader(device, who)
-                    ? completedFuture(DeviceRecord.UNKNOWN)
-                    : CompletableFuture.failedFuture(error));
+        .exceptionallyCompose(error ->
+            DeviceRecord.isReader(device, who)
+                ? completedFuture(DeviceRecord.UNKNOWN)
+                : CompletableFuture.failedFuture(error));
   }
 
   private Optional<Frame.Problem> refusal(Principal who, Frame.Hello hello, DeviceRecord record) {
@@ -124,13 +121,12 @@ final class Handshakes {
                 cannotRemove(who, hello))
             .filter(Objects::nonNull)
             .findFirst();
-    refusal.ifPresent(
-        why -> {
-          SyncLog.rejected(hello, why);
-          if (record.isOwner(hello.device(), who)) {
-            sessions.remember(SessionStatistics.rejected(who, hello, why, node.now()));
-          }
-        });
+    refusal.ifPresent(why -> {
+      SyncLog.rejected(hello, why);
+      if (record.isOwner(hello.device(), who)) {
+        sessions.remember(SessionStatistics.rejected(who, hello, why, node.now()));
+      }
+    });
     return refusal;
   }
 
@@ -243,19 +239,18 @@ final class Handshakes {
    */
   void review(OpenSession open) {
     recordOf(open.device(), open.who())
-        .whenComplete(
-            (record, error) -> {
-              if (error != null) {
-                if (Failures.cause(error) instanceof PartitionUnavailableException closed) {
-                  String why = String.valueOf(closed.getMessage());
-                  sessions.end(open, Frame.Problem.passing(Frame.Problem.OVERLOADED, why, SOON));
-                }
-              } else if (!record.equals(open.record())) {
-                sessions.end(
-                    open,
-                    Objects.requireNonNullElse(
-                        record.refusal(open.device(), open.who()), Sessions.UNKNOWN));
-              }
-            });
+        .whenComplete((record, error) -> {
+          if (error != null) {
+            if (Failures.cause(error) instanceof PartitionUnavailableException closed) {
+              String why = String.valueOf(closed.getMessage());
+              sessions.end(open, Frame.Problem.passing(Frame.Problem.OVERLOADED, why, SOON));
+            }
+          } else if (!record.equals(open.record())) {
+            sessions.end(
+                open,
+                Objects.requireNonNullElse(
+                    record.refusal(open.device(), open.who()), Sessions.UNKNOWN));
+          }
+        });
   }
 }

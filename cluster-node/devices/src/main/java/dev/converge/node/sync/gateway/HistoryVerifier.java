@@ -5,10 +5,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.edge.protocol.internal.Capabilities;
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.internal.Capabilities;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.changes.LogPositions;
@@ -86,12 +86,11 @@ final class HistoryVerifier {
     long deadline = System.nanoTime() + wait.toNanos();
     return node.refresh(Set.of(), TimedPositions.rowsOf(stamps))
         .thenCompose(_ -> HistoryCheck.ofEvents(node, stamps))
-        .thenCompose(
-            first ->
-                first.pending().isEmpty()
-                    ? completedFuture(first)
-                    : decidable(first.pending(), deadline)
-                        .thenCompose(_ -> HistoryCheck.ofEvents(node, stamps)));
+        .thenCompose(first ->
+            first.pending().isEmpty()
+                ? completedFuture(first)
+                : decidable(first.pending(), deadline)
+                    .thenCompose(_ -> HistoryCheck.ofEvents(node, stamps)));
   }
 
   private CompletionStage<Boolean> decidable(List<TimedPositions> pending, long deadline) {
@@ -286,16 +285,15 @@ final class HistoryVerifier {
         .forEach(rows -> stamps.add(new TimedPositions(rows, now)));
     stamps.addAll(pending);
     return HistoryCheck.ofEvents(node, stamps)
-        .thenApply(
-            check -> {
-              if (check.isLost()) {
-                history.reset(reset(open.device(), check));
-              } else {
-                history.checked(check);
-                reloadIfCut(open, check);
-              }
-              return Optional.ofNullable(history.reset());
-            });
+        .thenApply(check -> {
+          if (check.isLost()) {
+            history.reset(reset(open.device(), check));
+          } else {
+            history.checked(check);
+            reloadIfCut(open, check);
+          }
+          return Optional.ofNullable(history.reset());
+        });
   }
 
   /**
@@ -383,17 +381,16 @@ final class HistoryVerifier {
       }
     }
     SyncCursor from = marked;
-    return all.thenApply(
-        check -> {
-          if (!check.isLost()) {
-            return from;
-          }
-          // A reader cannot be reset, and may hold lost states, which only others can replace.
-          VersionVector left = check.cut(from.token().positions());
-          return open.isDevice() && !left.isEmpty()
-              ? new SyncCursor(SessionToken.of(left), null)
-              : SyncCursor.AGAIN;
-        });
+    return all.thenApply(check -> {
+      if (!check.isLost()) {
+        return from;
+      }
+      // A reader cannot be reset, and may hold lost states, which only others can replace.
+      VersionVector left = check.cut(from.token().positions());
+      return open.isDevice() && !left.isEmpty()
+          ? new SyncCursor(SessionToken.of(left), null)
+          : SyncCursor.AGAIN;
+    });
   }
 
   /**
@@ -406,12 +403,11 @@ final class HistoryVerifier {
     }
     Set<Integer> behind = new TreeSet<>();
     inOpenPartitions(givenBy(open, response))
-        .forEach(
-            (partition, rows) -> {
-              if (!partition.recent().upTo().covers(rows)) {
-                behind.add(partition.id().number());
-              }
-            });
+        .forEach((partition, rows) -> {
+          if (!partition.recent().upTo().covers(rows)) {
+            behind.add(partition.id().number());
+          }
+        });
     return node.refresh(behind, VersionVector.empty()).thenApply(_ -> response);
   }
 

@@ -29,16 +29,14 @@ record Overtaking(HeldWrites held, Footprints footprints, @Nullable User user) {
     if (held.isEmpty()) {
       return runner
           .apply(stage)
-          .thenCompose(
-              verdicts ->
-                  verdicts.stream().anyMatch(Overtaking::awaitsPeers)
-                      ? footprintsOf(stage).thenApply(all -> hold(stage, all, verdicts))
-                      : completedFuture(verdicts));
+          .thenCompose(verdicts ->
+              verdicts.stream().anyMatch(Overtaking::awaitsPeers)
+                  ? footprintsOf(stage).thenApply(all -> hold(stage, all, verdicts))
+                  : completedFuture(verdicts));
     }
     return footprintsOf(stage)
-        .thenCompose(
-            all ->
-                runUnblocked(stage, all, runner).thenApply(verdicts -> hold(stage, all, verdicts)));
+        .thenCompose(all ->
+            runUnblocked(stage, all, runner).thenApply(verdicts -> hold(stage, all, verdicts)));
   }
 
   private CompletionStage<List<Verdict>> runUnblocked(
@@ -59,16 +57,15 @@ record Overtaking(HeldWrites held, Footprints footprints, @Nullable User user) {
       }
     }
     return (free.isEmpty() ? completedFuture(List.<Verdict>of()) : runner.apply(free))
-        .thenApply(
-            decided -> {
-              Iterator<Verdict> next = decided.iterator();
-              List<Verdict> verdicts = new ArrayList<>();
-              for (int i = 0; i < stage.size(); i++) {
-                verdicts.add(
-                    isBlocked[i] ? EntityCommands.awaitsPeers(stage.get(i), WHY) : next.next());
-              }
-              return verdicts;
-            });
+        .thenApply(decided -> {
+          Iterator<Verdict> next = decided.iterator();
+          List<Verdict> verdicts = new ArrayList<>();
+          for (int i = 0; i < stage.size(); i++) {
+            verdicts.add(
+                isBlocked[i] ? EntityCommands.awaitsPeers(stage.get(i), WHY) : next.next());
+          }
+          return verdicts;
+        });
   }
 
   /** Records the writes that wait, and says so in their verdicts. */

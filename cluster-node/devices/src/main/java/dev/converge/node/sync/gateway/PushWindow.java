@@ -1,7 +1,7 @@
 package dev.converge.node.sync.gateway;
 
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.EntityState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -2,6 +2,7 @@ package dev.converge.node.sync.gateway;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.access.UserGroups;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.security.access.User;
@@ -9,7 +10,6 @@ import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.rooms.Rooms;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -53,27 +53,24 @@ final class RoomAccess {
       }
     }
     return mayRead(user, room)
-        .<Frame>thenCompose(
-            may -> {
-              if (may) {
-                Frame.Peers list = rooms.take(open, presence);
-                return mayShow(open, user, list)
-                    .thenApply(is -> is ? list : rooms.shownTo(open, room));
-              }
-              rooms.evict(open, room);
-              retryLater(open, room, state);
-              return CompletableFuture.completedFuture(
-                  new Frame.Peers(presence.type(), presence.id(), List.of(), true));
-            })
-        .exceptionallyCompose(
-            error -> {
-              if (!UserGroups.isLag(error)) {
-                return CompletableFuture.failedFuture(error);
-              }
-              rooms.setHidden(open, room, true);
-              retryLater(open, room, state);
-              return CompletableFuture.completedFuture(rooms.shownTo(open, room));
-            });
+        .<Frame>thenCompose(may -> {
+          if (may) {
+            Frame.Peers list = rooms.take(open, presence);
+            return mayShow(open, user, list).thenApply(is -> is ? list : rooms.shownTo(open, room));
+          }
+          rooms.evict(open, room);
+          retryLater(open, room, state);
+          return CompletableFuture.completedFuture(
+              new Frame.Peers(presence.type(), presence.id(), List.of(), true));
+        })
+        .exceptionallyCompose(error -> {
+          if (!UserGroups.isLag(error)) {
+            return CompletableFuture.failedFuture(error);
+          }
+          rooms.setHidden(open, room, true);
+          retryLater(open, room, state);
+          return CompletableFuture.completedFuture(rooms.shownTo(open, room));
+        });
   }
 
   /** Takes the lists that have changed for a session, without those that it may not see. */
@@ -100,13 +97,12 @@ final class RoomAccess {
       return CompletableFuture.completedFuture(true);
     }
     return review(open, user, room)
-        .thenApply(
-            may -> {
-              if (may) {
-                rooms.show(open, room, list);
-              }
-              return may;
-            });
+        .thenApply(may -> {
+          if (may) {
+            rooms.show(open, room, list);
+          }
+          return may;
+        });
   }
 
   private void retryLater(OpenSession open, String room, JsonNode state) {
@@ -131,12 +127,11 @@ final class RoomAccess {
   void retryDenied() {
     for (DeniedJoins.Join join : denied.pending()) {
       mayRead(join.session().who().user().orElseThrow(), join.room())
-          .thenAccept(
-              may -> {
-                if (may) {
-                  denied.complete(join, () -> admit(join));
-                }
-              });
+          .thenAccept(may -> {
+            if (may) {
+              denied.complete(join, () -> admit(join));
+            }
+          });
     }
   }
 
@@ -153,35 +148,33 @@ final class RoomAccess {
   void review(BiPredicate<String, String> which) {
     rooms
         .memberships()
-        .forEach(
-            (open, joined) -> {
-              User user = open.who().user().orElse(null);
-              for (String room : joined) {
-                if (user != null && which.test(user.id(), Keys.idOf(room))) {
-                  review(open, user, room);
-                }
-              }
-            });
+        .forEach((open, joined) -> {
+          User user = open.who().user().orElse(null);
+          for (String room : joined) {
+            if (user != null && which.test(user.id(), Keys.idOf(room))) {
+              review(open, user, room);
+            }
+          }
+        });
   }
 
   /** Checks a member, and returns whether it certainly has access. Does not fail. */
   private CompletionStage<Boolean> review(OpenSession open, User user, String room) {
     return Failures.attempt(() -> mayRead(user, room))
-        .handle(
-            (may, error) -> {
-              if (error == null && may) {
-                rooms.setHidden(open, room, false);
-                return true;
-              }
-              if (error == null) {
-                suspend(open, room);
-              } else if (Failures.cause(error) instanceof ReadDeferredException
-                  || UserGroups.isLag(error)) {
-                rooms.setHidden(open, room, true);
-              } else {
-                sessions.end(open, UNCHECKED);
-              }
-              return false;
-            });
+        .handle((may, error) -> {
+          if (error == null && may) {
+            rooms.setHidden(open, room, false);
+            return true;
+          }
+          if (error == null) {
+            suspend(open, room);
+          } else if (Failures.cause(error) instanceof ReadDeferredException
+              || UserGroups.isLag(error)) {
+            rooms.setHidden(open, room, true);
+          } else {
+            sessions.end(open, UNCHECKED);
+          }
+          return false;
+        });
   }
 }

@@ -2,9 +2,10 @@ package dev.converge.node.sync.gateway;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.EntityState;
-import dev.converge.edge.protocol.Frame;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.changes.Interest;
 import dev.converge.node.changes.RecentChanges;
 import dev.converge.node.changes.Subscription;
@@ -19,7 +20,6 @@ import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.SessionToken;
 import dev.converge.replica.entity.storage.FastPath;
 import dev.converge.replica.sql.IdOrder;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -109,18 +109,17 @@ final class RoutedPoll {
 
   /** A step that fails gives up: the list meets the same fault, and knows how to report it. */
   private void after(CompletionStage<?> stage, Runnable step) {
-    stage.whenComplete(
-        (_, error) -> {
-          if (error != null) {
-            failed(error);
-            return;
-          }
-          try {
-            step.run();
-          } catch (RuntimeException | Error e) {
-            failed(e);
-          }
-        });
+    stage.whenComplete((_, error) -> {
+      if (error != null) {
+        failed(error);
+        return;
+      }
+      try {
+        step.run();
+      } catch (RuntimeException | Error e) {
+        failed(e);
+      }
+    });
   }
 
   private void failed(Throwable error) {
@@ -194,11 +193,10 @@ final class RoutedPoll {
       keys.addAll(part.join().orElseThrow());
     }
     if (keys.isEmpty() && mayWait()) {
-      withSameGroups(
-          () -> {
-            feed.alarm.set(wake, until);
-            await();
-          });
+      withSameGroups(() -> {
+        feed.alarm.set(wake, until);
+        await();
+      });
     } else if (keys.isEmpty() && !hasAwaitedIndex && !upTo.covers(held)) {
       awaitIndex();
     } else if (!keys.isEmpty() && !hasLookedAgain && haveRoutersMoved()) {
@@ -229,8 +227,7 @@ final class RoutedPoll {
         node.groups()
             .check(open.who().user().orElseThrow(), known.stamps())
             .after(
-                CompletableFuture.allOf(),
-                (_, user) -> user.groups().equals(known.user().groups()))
+                CompletableFuture.allOf(), (_, user) -> user.groups().equals(known.user().groups()))
             .toCompletableFuture();
     after(
         isSame,

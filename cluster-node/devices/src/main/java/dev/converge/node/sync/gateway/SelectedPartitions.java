@@ -2,6 +2,7 @@ package dev.converge.node.sync.gateway;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.changes.LogPositions;
 import dev.converge.node.sync.partition.GatewayNode;
@@ -9,7 +10,6 @@ import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.SessionToken;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

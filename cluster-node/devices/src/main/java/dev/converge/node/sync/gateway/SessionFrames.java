@@ -2,9 +2,9 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.internal.Digest;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.edge.protocol.internal.Digest;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.User;
 import dev.converge.node.store.Key;
@@ -61,9 +61,8 @@ final class SessionFrames {
   CompletionStage<List<Frame>> respond(Exchange exchange, OpenSession open, Frame frame) {
     return historyVerifier
         .objection(open, frame)
-        .thenCompose(
-            objection ->
-                objection.isPresent() ? reply(objection.get()) : respondTo(exchange, open, frame));
+        .thenCompose(objection ->
+            objection.isPresent() ? reply(objection.get()) : respondTo(exchange, open, frame));
   }
 
   private CompletionStage<List<Frame>> respondTo(Exchange exchange, OpenSession open, Frame sent) {
@@ -155,18 +154,12 @@ final class SessionFrames {
     boolean isStale = isRescoped || (!isSameRules && got.from() != null);
     GroupCursor held = isSameRules ? stored : hasRules ? GroupCursor.start(rules.hash()) : null;
     return (isStale ? completedFuture(SyncCursor.AGAIN) : historyVerifier.verified(open, given))
-        .thenCompose(
-            from ->
-                differs(open, got, from)
-                    .thenCompose(
-                        differs ->
-                            differs
-                                ? reload(open)
-                                : frames(
-                                    open,
-                                    got,
-                                    downstream.changes(open, got, from, held),
-                                    decisions)));
+        .thenCompose(from ->
+            differs(open, got, from)
+                .thenCompose(differs ->
+                    differs
+                        ? reload(open)
+                        : frames(open, got, downstream.changes(open, got, from, held), decisions)));
   }
 
   /** Returns whether a request is a long poll for nothing but what follows its cursor. */
@@ -194,14 +187,11 @@ final class SessionFrames {
 
   private CompletionStage<List<Frame>> frames(
       OpenSession open, Frame.Got got, CompletionStage<Frame.Changes> found, long decisions) {
-    return found.thenCompose(
-        changes ->
-            // A state that overtakes the verdicts cannot be taken, and would be fetched again.
-            got.delay() > 0 && !changes.items().isEmpty() && !open.lastBatch().hasResponded()
-                ? open.lastBatch()
-                    .afterResponse()
-                    .thenCompose(_ -> frames(open, changes, decisions))
-                : frames(open, changes, decisions));
+    return found.thenCompose(changes ->
+        // A state that overtakes the verdicts cannot be taken, and would be fetched again.
+        got.delay() > 0 && !changes.items().isEmpty() && !open.lastBatch().hasResponded()
+            ? open.lastBatch().afterResponse().thenCompose(_ -> frames(open, changes, decisions))
+            : frames(open, changes, decisions));
   }
 
   private CompletionStage<List<Frame>> frames(
@@ -209,11 +199,10 @@ final class SessionFrames {
     // Checked again, because a replica may be retired during a long poll.
     return historyVerifier
         .pendingObjection(open)
-        .thenCompose(
-            objection ->
-                objection.isPresent()
-                    ? reply(objection.get())
-                    : withNotifications(open, changes, decisions));
+        .thenCompose(objection ->
+            objection.isPresent()
+                ? reply(objection.get())
+                : withNotifications(open, changes, decisions));
   }
 
   private CompletionStage<List<Frame>> withNotifications(
@@ -232,9 +221,8 @@ final class SessionFrames {
     List<Frame> response = new ArrayList<>(lists);
     boolean followsVerdicts = open.hasSentVerdicts();
     List<WriteName> safe =
-        open.with(
-            session ->
-                followsVerdicts ? session.takeNewlySafe() : session.takeNewlySafe(decisionsBefore));
+        open.with(session ->
+            followsVerdicts ? session.takeNewlySafe() : session.takeNewlySafe(decisionsBefore));
     if (!safe.isEmpty()) {
       response.add(new Frame.Verdicts(0, List.of(), safe));
     }

@@ -80,12 +80,11 @@ final class SessionRelay {
     CompletableFuture<byte[]> response = new CompletableFuture<>();
     waiting.put(id, new Waiting(node, response));
     send(node, REQUEST, () -> new RelayedMessage(id, self, session, who, message).encode())
-        .whenComplete(
-            (_, error) -> {
-              if (error != null) {
-                response.completeExceptionally(error);
-              }
-            });
+        .whenComplete((_, error) -> {
+          if (error != null) {
+            response.completeExceptionally(error);
+          }
+        });
     return response
         .orTimeout(RESPONSE_SECONDS, TimeUnit.SECONDS)
         // The message may have been executed, so this is not the problem that invites a retry.

@@ -58,24 +58,22 @@ final class ShortPositions {
       return response;
     }
     return response.stream()
-        .map(
-            frame -> {
-              if (frame instanceof Frame.Changes changes) {
-                // A node that is joining cannot expand a cursor, and must not return less than it
-                // got.
-                boolean isUnchanged =
-                    sent != request && changes.from().equals(((Frame.Got) request).from());
-                return withCursor(
-                    changes,
-                    isUnchanged
-                        ? Objects.requireNonNull(((Frame.Got) sent).from())
-                        : replaced(
-                            changes.from(), SyncCursor.parse(changes.from()).shortened(now)));
-              }
-              return frame instanceof Frame.Mark mark
-                  ? new Frame.Mark(TimedPositions.shortened(mark.history(), now), mark.now())
-                  : frame;
-            })
+        .map(frame -> {
+          if (frame instanceof Frame.Changes changes) {
+            // A node that is joining cannot expand a cursor, and must not return less than it
+            // got.
+            boolean isUnchanged =
+                sent != request && changes.from().equals(((Frame.Got) request).from());
+            return withCursor(
+                changes,
+                isUnchanged
+                    ? Objects.requireNonNull(((Frame.Got) sent).from())
+                    : replaced(changes.from(), SyncCursor.parse(changes.from()).shortened(now)));
+          }
+          return frame instanceof Frame.Mark mark
+              ? new Frame.Mark(TimedPositions.shortened(mark.history(), now), mark.now())
+              : frame;
+        })
         .toList();
   }
 

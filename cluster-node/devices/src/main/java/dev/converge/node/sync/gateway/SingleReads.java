@@ -2,8 +2,9 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.load.CallerScheduler;
 import dev.converge.node.security.access.User;
@@ -15,7 +16,6 @@ import dev.converge.node.sync.session.ScopedFilters;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -60,17 +60,16 @@ final class SingleReads {
             timeout,
             () -> shown(open, key, states.read(type, read.id(), level, open.hasCode(read.type()))),
             Encoded::size)
-        .thenApply(
-            state -> {
-              Frame.Problem problem = state.state().problem();
-              if (problem != null) {
-                return new Frame.Answer(read.ask(), null, problem);
-              }
-              ResponseStates response = states.newResponse(open);
-              EntityState whole = response.add(key, state, true);
-              response.sent();
-              return new Frame.Answer(read.ask(), whole, null, read.linearizable());
-            });
+        .thenApply(state -> {
+          Frame.Problem problem = state.state().problem();
+          if (problem != null) {
+            return new Frame.Answer(read.ask(), null, problem);
+          }
+          ResponseStates response = states.newResponse(open);
+          EntityState whole = response.add(key, state, true);
+          response.sent();
+          return new Frame.Answer(read.ask(), whole, null, read.linearizable());
+        });
   }
 
   private static ReadLevel levelOf(Frame.Read read) {
@@ -92,11 +91,10 @@ final class SingleReads {
       return read;
     }
     // The reason of a lasting failure may describe the state.
-    return read.exceptionallyCompose(
-            error ->
-                EncodedStates.isTransient(Failures.cause(error))
-                    ? CompletableFuture.failedFuture(error)
-                    : completedFuture(EncodedStates.unavailable(key, Failures.cause(error))))
+    return read.exceptionallyCompose(error ->
+            EncodedStates.isTransient(Failures.cause(error))
+                ? CompletableFuture.failedFuture(error)
+                : completedFuture(EncodedStates.unavailable(key, Failures.cause(error))))
         .thenCompose(state -> userStates.shownTo(node.groups().check(caller), key, state));
   }
 }

@@ -110,20 +110,18 @@ public record SyncCursor(SessionToken token, @Nullable Page page, long time, int
 
   /** Returns a copy without the retired logs that its other positions imply. */
   SyncCursor shortened(Lineage lineage) {
-    return withPositions(
-        all -> {
-          VersionVector listed = lineage.shortenCursor(all);
-          return listed == all ? all : listed.with(SHORT, 1);
-        });
+    return withPositions(all -> {
+      VersionVector listed = lineage.shortenCursor(all);
+      return listed == all ? all : listed.with(SHORT, 1);
+    });
   }
 
   /** Restores the omitted logs. If the lineage lacks one, the device gets its changes again. */
   SyncCursor expanded(Lineage lineage) {
-    return withPositions(
-        listed ->
-            listed.get(SHORT) == 0
-                ? listed
-                : lineage.expand(without(SessionToken.of(listed), SHORT::equals).positions()));
+    return withPositions(listed ->
+        listed.get(SHORT) == 0
+            ? listed
+            : lineage.expand(without(SessionToken.of(listed), SHORT::equals).positions()));
   }
 
   private SyncCursor withPositions(UnaryOperator<VersionVector> change) {
@@ -177,12 +175,11 @@ public record SyncCursor(SessionToken token, @Nullable Page page, long time, int
     Set<Long> hashes = new HashSet<>();
     token
         .positions()
-        .forEach(
-            (entry, _) -> {
-              if (isWaiting(entry)) {
-                hashes.add(entry.incarnation() - NO_REPLICA);
-              }
-            });
+        .forEach((entry, _) -> {
+          if (isWaiting(entry)) {
+            hashes.add(entry.incarnation() - NO_REPLICA);
+          }
+        });
     return hashes;
   }
 

@@ -2,8 +2,8 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.Limits;
 import dev.converge.node.security.access.Principal;
@@ -208,11 +208,10 @@ public final class SyncLink {
         open == null ? completedFuture(List.of()) : gateway.roomAccess().takeChanges(open);
     // An empty message makes the caller ask again; a chain of stages would grow with the link's
     // age.
-    return changes.thenCompose(
-        lists ->
-            lists.isEmpty()
-                ? wait.thenApply(_ -> Optional.of(lists))
-                : completedFuture(Optional.of(lists)));
+    return changes.thenCompose(lists ->
+        lists.isEmpty()
+            ? wait.thenApply(_ -> Optional.of(lists))
+            : completedFuture(Optional.of(lists)));
   }
 
   private void wake() {

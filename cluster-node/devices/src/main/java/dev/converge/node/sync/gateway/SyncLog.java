@@ -45,17 +45,16 @@ final class SyncLog {
     verdicts.stream()
         .filter(one -> one.is() == Verdict.Is.REFUSED || one.is() == Verdict.Is.CONFLICT)
         .findFirst()
-        .ifPresent(
-            one ->
-                of(open, LOG.atInfo())
-                    .log(
-                        "{} write={} is={} rule={} place={} why={}",
-                        open,
-                        one.name().text(),
-                        one.is(),
-                        one.rule(),
-                        one.place(),
-                        quoted(String.valueOf(one.why()))));
+        .ifPresent(one ->
+            of(open, LOG.atInfo())
+                .log(
+                    "{} write={} is={} rule={} place={} why={}",
+                    open,
+                    one.name().text(),
+                    one.is(),
+                    one.rule(),
+                    one.place(),
+                    quoted(String.valueOf(one.why()))));
   }
 
   static void problem(OpenSession open, Frame.Problem problem) {

@@ -72,15 +72,12 @@ final class Upstream {
             isDuplicate ->
                 run(open, write, size, isDuplicate)
                     .thenApply(verdicts -> decided(open, write, verdicts)))
-        .thenApply(
-            verdicts ->
-                verdicts.items().stream()
-                    .filter(Upstream::isDeferred)
-                    .findFirst()
-                    .map(
-                        first ->
-                            List.<Frame>of(new Frame.Slow(first.after(), SMALL_BATCH), verdicts))
-                    .orElse(List.of(verdicts)));
+        .thenApply(verdicts ->
+            verdicts.items().stream()
+                .filter(Upstream::isDeferred)
+                .findFirst()
+                .map(first -> List.<Frame>of(new Frame.Slow(first.after(), SMALL_BATCH), verdicts))
+                .orElse(List.of(verdicts)));
   }
 
   Frame piece(OpenSession open, Frame.Piece piece) {
@@ -109,11 +106,10 @@ final class Upstream {
     }
     return rounds
         .join(open.id())
-        .thenCompose(
-            mayStart ->
-                mayStart
-                    ? throttle.run(items.size(), () -> withinQuota(open, write, isDuplicate))
-                    : completedFuture(Optional.<List<Verdict>>empty()))
+        .thenCompose(mayStart ->
+            mayStart
+                ? throttle.run(items.size(), () -> withinQuota(open, write, isDuplicate))
+                : completedFuture(Optional.<List<Verdict>>empty()))
         .whenComplete((_, _) -> reservation.release())
         .thenApply(verdicts -> verdicts.orElseGet(() -> deferred(items, isDuplicate)));
   }
@@ -143,11 +139,10 @@ final class Upstream {
     long began = System.nanoTime();
     return validator
         .run(open, granted, isDuplicate)
-        .thenApply(
-            verdicts -> {
-              metrics.applied(System.nanoTime() - began);
-              return Stream.concat(verdicts.stream(), rest.stream()).toList();
-            });
+        .thenApply(verdicts -> {
+          metrics.applied(System.nanoTime() - began);
+          return Stream.concat(verdicts.stream(), rest.stream()).toList();
+        });
   }
 
   private static List<Verdict> defer(List<WriteItem> items, String rule, String why, long after) {
@@ -177,10 +172,9 @@ final class Upstream {
   void watch(OpenSession open) {
     // Apart, so that a partition without a majority does not hold up the others.
     LogPositions.byPartition(node.layout(), open.with(GatewaySession::unsafeRows))
-        .forEach(
-            (number, rows) ->
-                node.find(number)
-                    .ifPresent(partition -> watch(open, partition, SessionToken.of(rows))));
+        .forEach((number, rows) ->
+            node.find(number)
+                .ifPresent(partition -> watch(open, partition, SessionToken.of(rows))));
   }
 
   private void watch(OpenSession open, GatewayPartition partition, SessionToken rows) {
@@ -190,13 +184,12 @@ final class Upstream {
     }
     partition
         .safe(rows, GatewayPartition.SAFE_LIMIT)
-        .whenComplete(
-            (_, error) -> {
-              open.waits().stopWatching(number);
-              if (error == null) {
-                open.state().safe(rows);
-                watch(open);
-              }
-            });
+        .whenComplete((_, error) -> {
+          open.waits().stopWatching(number);
+          if (error == null) {
+            open.state().safe(rows);
+            watch(open);
+          }
+        });
   }
 }

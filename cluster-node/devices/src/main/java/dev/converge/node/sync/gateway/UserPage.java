@@ -3,10 +3,11 @@ package dev.converge.node.sync.gateway;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.edge.protocol.Frame;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.access.GroupCheck;
 import dev.converge.node.access.GroupQuery;
 import dev.converge.node.access.UserGroups;
@@ -17,7 +18,6 @@ import dev.converge.node.security.access.User;
 import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.SessionToken;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -98,11 +98,9 @@ final class UserPage {
     // pass a change in a group that the user has just joined.
     return CompletableFuture.allOf(all)
         .thenCompose(_ -> node.refresh(indexed.keySet(), VersionVector.empty()))
-        .thenCompose(
-            _ ->
-                groups.member(
-                    open.who().user().orElseThrow(),
-                    TimedPositions.parse(held.token(), node.layout())))
+        .thenCompose(_ ->
+            groups.member(
+                open.who().user().orElseThrow(), TimedPositions.parse(held.token(), node.layout())))
         .thenApply(member -> new UserPage(node, open, wanted, held, member, indexed));
   }
 
@@ -115,12 +113,11 @@ final class UserPage {
     return node.groups()
         .check(open.who().user().orElseThrow())
         .confirm(user(), completedFuture(page))
-        .whenComplete(
-            (_, error) -> {
-              if (error != null) {
-                open.comparisons().discarded();
-              }
-            });
+        .whenComplete((_, error) -> {
+          if (error != null) {
+            open.comparisons().discarded();
+          }
+        });
   }
 
   /**
@@ -152,14 +149,13 @@ final class UserPage {
         new GroupQuery.Changed(listed, unlisted, position, part.want(), lacking, after, limit);
     return node.groups()
         .read(number, query)
-        .thenApply(
-            found -> {
-              // In a region, every move rebuilds an index.
-              if (found.isOlderThanIndex() && node.isMirror()) {
-                rebuilt.add(number);
-              }
-              return found.listing().and(KeyPage.first(ahead, after, limit));
-            });
+        .thenApply(found -> {
+          // In a region, every move rebuilds an index.
+          if (found.isOlderThanIndex() && node.isMirror()) {
+            rebuilt.add(number);
+          }
+          return found.listing().and(KeyPage.first(ahead, after, limit));
+        });
   }
 
   /**
@@ -223,21 +219,18 @@ final class UserPage {
     boolean isDue =
         open.can(Capabilities.GROUPS) && open.comparisons().isDue(wanted.want(), openings);
     return withDepartures(got, page.items())
-        .thenCompose(
-            items -> {
-              if (!isDue) {
-                return completedFuture(
-                    new Frame.Changes(
-                        page.ask(), items, from, page.finalTo(), false, access, null));
-              }
-              return sums()
-                  .thenApply(
-                      sums -> {
-                        open.comparisons().compared(wanted.want(), openings);
-                        return new Frame.Changes(
-                            page.ask(), items, from, page.finalTo(), false, access, sums);
-                      });
-            });
+        .thenCompose(items -> {
+          if (!isDue) {
+            return completedFuture(
+                new Frame.Changes(page.ask(), items, from, page.finalTo(), false, access, null));
+          }
+          return sums()
+              .thenApply(sums -> {
+                open.comparisons().compared(wanted.want(), openings);
+                return new Frame.Changes(
+                    page.ask(), items, from, page.finalTo(), false, access, sums);
+              });
+        });
   }
 
   /** Appends a notice for each id that the device holds and the user may not read. */
@@ -276,11 +269,10 @@ final class UserPage {
     for (SelectedPartitions.Part part : wanted.parts()) {
       GroupQuery.Sums query = new GroupQuery.Sums(user().groups(), part.want(), filters);
       all =
-          all.thenCompose(
-              before ->
-                  node.groups()
-                      .read(part.partition().id().number(), query)
-                      .thenApply(own -> GroupQuery.Sums.add(before, own)));
+          all.thenCompose(before ->
+              node.groups()
+                  .read(part.partition().id().number(), query)
+                  .thenApply(own -> GroupQuery.Sums.add(before, own)));
     }
     return all;
   }

@@ -4,11 +4,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.entity.internal.builtin.Document.Status;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.access.GroupCheck;
 import dev.converge.node.access.GroupQuery;
-import dev.converge.entity.internal.builtin.Document.Status;
 import dev.converge.node.security.access.AccessRules.Parent;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.User;
@@ -16,7 +17,6 @@ import dev.converge.node.sync.gateway.EncodedStates.Encoded;
 import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.pekko.SessionToken;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -84,17 +84,15 @@ final class UserStates {
     // They are read after the state, so that none is older.
     List<Encoded> above = new ArrayList<>();
     return Chain.of(linkOf(key, read))
-        .completeAsync(
-            ancestor ->
-                source
-                    .apply(ancestor)
-                    .thenApply(
-                        next -> {
-                          above.add(next);
-                          return next.state().problem() == null
-                              ? linkOf(ancestor, next)
-                              : Chain.Link.none(ancestor);
-                        }))
+        .completeAsync(ancestor ->
+            source
+                .apply(ancestor)
+                .thenApply(next -> {
+                  above.add(next);
+                  return next.state().problem() == null
+                      ? linkOf(ancestor, next)
+                      : Chain.Link.none(ancestor);
+                }))
         .thenApply(chain -> new Lineage(read, chain, above));
   }
 
@@ -151,13 +149,12 @@ final class UserStates {
     String cause = Keys.key(failed.state().type(), failed.state().id());
     return node.groups()
         .read(partitionOf(key), new GroupQuery.Outside(user.groups(), List.of(cause, key)))
-        .thenApply(
-            outside -> {
-              if (!outside.contains(cause)) {
-                return Encoded.failed(key, Objects.requireNonNull(failed.state().problem()));
-              }
-              return outside.contains(key) ? gone(key, failed) : Encoded.failed(key, BY_ANCESTOR);
-            });
+        .thenApply(outside -> {
+          if (!outside.contains(cause)) {
+            return Encoded.failed(key, Objects.requireNonNull(failed.state().problem()));
+          }
+          return outside.contains(key) ? gone(key, failed) : Encoded.failed(key, BY_ANCESTOR);
+        });
   }
 
   /** The notice has the partition's positions, as the entity's own would show that it exists. */

@@ -2,8 +2,8 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.internal.BatchPart;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.internal.BatchPart;
 import dev.converge.node.access.GroupCheck;
 import dev.converge.node.security.access.User;
 import dev.converge.node.sync.partition.EntityCommands;

@@ -1,10 +1,10 @@
 package dev.converge.node.sync.gateway;
 
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.security.access.Token;
 import dev.converge.pekko.SessionToken;
-import dev.converge.entity.internal.types.Keys;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

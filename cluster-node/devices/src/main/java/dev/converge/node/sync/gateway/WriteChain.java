@@ -1,8 +1,8 @@
 package dev.converge.node.sync.gateway;
 
 import dev.converge.edge.protocol.Verdict;
-import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.engine.event.OriginId;
 import dev.converge.node.sync.partition.Commands;
 import dev.converge.replica.threads.Scheduler;
@@ -103,12 +103,11 @@ final class WriteChain {
       }
     }
     CompletableFuture<?>[] running =
-        commands.inOrder(
-            () ->
-                attempts.stream()
-                    .map(one -> one.get().thenAccept(is -> is.ifPresent(this::decided)))
-                    .map(CompletionStage::toCompletableFuture)
-                    .toArray(CompletableFuture<?>[]::new));
+        commands.inOrder(() ->
+            attempts.stream()
+                .map(one -> one.get().thenAccept(is -> is.ifPresent(this::decided)))
+                .map(CompletionStage::toCompletableFuture)
+                .toArray(CompletableFuture<?>[]::new));
     return CompletableFuture.allOf(running).thenCompose(_ -> again());
   }
 

@@ -1,9 +1,9 @@
 package dev.converge.node.sync.gateway;
 
 import dev.converge.edge.protocol.internal.WriteItem;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.AccessRules.Parent;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

@@ -3,24 +3,24 @@ package dev.converge.node.sync.gateway;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.NullNode;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.BatchPart;
 import dev.converge.edge.protocol.internal.Checksum;
 import dev.converge.edge.protocol.internal.Decision;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.FrameProblem;
 import dev.converge.edge.protocol.internal.Limits;
 import dev.converge.edge.protocol.internal.Parts;
-import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.entity.internal.json.Numbers;
 import dev.converge.escrow.Escrow;
 import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.history.Author;
 import dev.converge.node.json.BadInputException;
-import dev.converge.entity.internal.json.Numbers;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.User;
@@ -180,15 +180,13 @@ final class WriteValidator {
         chains.add(chain);
       }
       CompletableFuture<?>[] running =
-          commands.inOrder(
-              () ->
-                  chains.stream()
-                      .distinct()
-                      .map(chain -> chain.run().toCompletableFuture())
-                      .toArray(CompletableFuture<?>[]::new));
+          commands.inOrder(() ->
+              chains.stream()
+                  .distinct()
+                  .map(chain -> chain.run().toCompletableFuture())
+                  .toArray(CompletableFuture<?>[]::new));
       return CompletableFuture.allOf(running)
-          .thenApply(
-              _ -> items.stream().map(item -> chainOf(item).verdict(item.name())).toList());
+          .thenApply(_ -> items.stream().map(item -> chainOf(item).verdict(item.name())).toList());
     }
 
     private WriteChain chainOf(WriteItem item) {
@@ -208,13 +206,12 @@ final class WriteValidator {
       }
       return new DeviceBatch(all, commands, isLagging)
           .run(first, node.layout(), user)
-          .thenApply(
-              decided -> {
-                for (int i = 0; i < items.size(); i++) {
-                  chainOf(items.get(i)).decided(decided.get(i));
-                }
-                return decided;
-              });
+          .thenApply(decided -> {
+            for (int i = 0; i < items.size(); i++) {
+              chainOf(items.get(i)).decided(decided.get(i));
+            }
+            return decided;
+          });
     }
 
     /** Runs a stage with the groups that the user has after the one before. */
@@ -226,18 +223,16 @@ final class WriteValidator {
             : run(stage, null);
       }
       if (verdicts.stream()
-          .anyMatch(
-              verdict ->
-                  UNSETTLED.contains(verdict.is()) && !Verdict.HELD.equals(verdict.rule()))) {
+          .anyMatch(verdict ->
+              UNSETTLED.contains(verdict.is()) && !Verdict.HELD.equals(verdict.rule()))) {
         return defer(stage, "an earlier write that may affect the user's access has no verdict");
       }
       return node.groups()
           .member(user, accessToken())
-          .<CompletionStage<Void>>handle(
-              (member, error) ->
-                  error == null
-                      ? run(stage, member.user())
-                      : defer(stage, String.valueOf(Failures.cause(error).getMessage())))
+          .<CompletionStage<Void>>handle((member, error) ->
+              error == null
+                  ? run(stage, member.user())
+                  : defer(stage, String.valueOf(Failures.cause(error).getMessage())))
           .thenCompose(next -> next);
     }
 
@@ -346,9 +341,8 @@ final class WriteValidator {
                 : passed
                     .command()
                     .run(options.withSeen(passed.seen(), own))
-                    .thenApply(
-                        result ->
-                            isLagging ? result.map(it -> Refusals.whileLagging(item, it)) : result);
+                    .thenApply(result ->
+                        isLagging ? result.map(it -> Refusals.whileLagging(item, it)) : result);
       }
       return check instanceof WriteCheck.Refused refused
           ? _ -> refuse(refused.rule(), refused.why())

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.WriteItem;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.recording.DeviceCommands;
 import dev.converge.node.security.access.AccessDeniedException;
@@ -16,7 +17,6 @@ import dev.converge.pekko.batch.BatchRefusedException;
 import dev.converge.replica.entity.LocalBatch;
 import dev.converge.replica.entity.command.CommandGuard;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -52,9 +52,8 @@ final class BatchAttempt {
     List<String> keys =
         steps.stream().map(step -> Keys.key(step.item.type(), step.item.id())).toList();
     return Failures.attempt(() -> rules.guardBatch(keys, user, partition::entity, this::attempt))
-        .handle(
-            (answers, error) ->
-                error == null ? stored(answers) : completedFuture(failed(Failures.cause(error))))
+        .handle((answers, error) ->
+            error == null ? stored(answers) : completedFuture(failed(Failures.cause(error))))
         .thenCompose(verdicts -> verdicts);
   }
 
@@ -123,10 +122,9 @@ final class BatchAttempt {
               ? completedFuture(response)
               : commands.ifVisible(partition, item, user, options, response);
       return visible
-          .thenCompose(
-              same ->
-                  commands.verdict(
-                      type.type(), partition.entity(type.type(), item.id()), item, user, same))
+          .thenCompose(same ->
+              commands.verdict(
+                  type.type(), partition.entity(type.type(), item.id()), item, user, same))
           .exceptionally(error -> withoutVerdict(Failures.cause(error)));
     }
 

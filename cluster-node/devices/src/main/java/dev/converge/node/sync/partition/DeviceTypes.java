@@ -2,8 +2,8 @@ package dev.converge.node.sync.partition;
 
 import dev.converge.edge.protocol.Frame;
 import dev.converge.engine.internal.fold.UserCode;
-import dev.converge.node.types.GuardedType;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.types.GuardedType;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.replica.logging.Loggers;
 import java.util.Collection;
@@ -52,11 +52,10 @@ public final class DeviceTypes {
     return versions(hello).entrySet().stream()
         .filter(type -> hello.types().getOrDefault(type.getKey(), 1) > type.getValue().present())
         .findFirst()
-        .map(
-            type ->
-                Frame.Problem.of(
-                    Frame.Problem.SCHEMA,
-                    "the device has a newer version of '" + type.getKey() + "' than this node"));
+        .map(type ->
+            Frame.Problem.of(
+                Frame.Problem.SCHEMA,
+                "the device has a newer version of '" + type.getKey() + "' than this node"));
   }
 
   /** Returns the shortest deduplication window of any type, in milliseconds. */

@@ -1,7 +1,5 @@
 package dev.converge.node.sync.partition;
 
-import dev.converge.node.history.ConflictFormat;
-
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -9,14 +7,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.edge.protocol.internal.Decision;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.internal.Decision;
 import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.changes.LogPositions;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.history.ConflictFormat;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.recording.DeviceCommands;
 import dev.converge.node.security.access.AccessDeniedException;
@@ -92,10 +91,8 @@ public final class EntityCommands implements Commands {
       write =
           (ref, options) ->
               visibleConflicts(ref, item, user)
-                  .thenCompose(
-                      open ->
-                          ref.decide(
-                              conflict, choice(type, item.command(), open, conflict), options));
+                  .thenCompose(open ->
+                      ref.decide(conflict, choice(type, item.command(), open, conflict), options));
     } else {
       C command = DeviceCommands.parse(type, item);
       Predicate<EntityAnswer<S>> noteAsNew =
@@ -121,18 +118,16 @@ public final class EntityCommands implements Commands {
       isNew.set(false);
       return write
           .apply(entity, options)
-          .thenCompose(
-              response ->
-                  user == null || isNew.get()
-                      ? completedFuture(response)
-                      : ifVisible(partition, item, user, options, response))
+          .thenCompose(response ->
+              user == null || isNew.get()
+                  ? completedFuture(response)
+                  : ifVisible(partition, item, user, options, response))
           .thenCompose(response -> verdict(type.type(), entity, item, user, response))
           .thenApply(Optional::of)
-          .exceptionally(
-              error ->
-                  Failures.cause(error) instanceof EarlierRequestMissingException
-                      ? Optional.empty()
-                      : Optional.of(failed(partition, item, Failures.cause(error), finalTo)));
+          .exceptionally(error ->
+              Failures.cause(error) instanceof EarlierRequestMissingException
+                  ? Optional.empty()
+                  : Optional.of(failed(partition, item, Failures.cause(error), finalTo)));
     };
   }
 
@@ -142,10 +137,9 @@ public final class EntityCommands implements Commands {
     WriteItem first = parts.get(0).item();
     return node.hosting(first.id())
         .map(partition -> new BatchAttempt(this, partition, parts, user).run(node.rules()))
-        .orElseGet(
-            () ->
-                completedFuture(
-                    parts.stream().map(it -> Optional.of(unavailable(it.item()))).toList()));
+        .orElseGet(() ->
+            completedFuture(
+                parts.stream().map(it -> Optional.of(unavailable(it.item()))).toList()));
   }
 
   /** Returns the verdict on a write that its entity has accepted. */
@@ -176,13 +170,12 @@ public final class EntityCommands implements Commands {
         .exceptionally(_ -> false) // the write is stored, so its author must not be refused
         .thenCompose(
             may -> may ? completedFuture(true) : isOwn(partition, response, options.author()))
-        .thenApply(
-            isVisible -> {
-              if (!isVisible) {
-                throw node.rules().denied(item.type(), item.id());
-              }
-              return response;
-            });
+        .thenApply(isVisible -> {
+          if (!isVisible) {
+            throw node.rules().denied(item.type(), item.id());
+          }
+          return response;
+        });
   }
 
   /** Returns no conflicts to a user who may not read them, as errors in a choice describe them. */
@@ -270,36 +263,32 @@ public final class EntityCommands implements Commands {
       return completedFuture(Optional.of(Refusals.at(node, item, rule, why, finalTo)));
     }
     return CompletableFuture.allOf()
-        .thenCompose(
-            _ -> {
-              // An entity looks for the name before it refuses a decision on no conflict.
-              EntityRef<C, E, S> ref = partition.entity(type.type(), item.id());
-              Choice<C> none = new Choice.Side<>(NO_EVENT);
-              if (refusal.mayRead()) {
-                return ref.decide(NO_EVENT, none, options)
-                    .thenCompose(response -> committed(type.type(), ref, item, response));
-              }
-              // Comparing the hash would confirm a guess of the stored command.
-              RunOptions withoutHash = options.withRequest(requireNonNull(options.request()));
-              return ref.decide(NO_EVENT, none, withoutHash)
-                  .thenCompose(
-                      response ->
-                          isOwn(partition, response, options.author())
-                              .thenApply(
-                                  isOwn ->
-                                      isOwn
-                                          ? Verdict.applied(item.name(), response.place().text())
-                                          : Refusals.at(node, item, rule, why, finalTo)));
-            })
-        .exceptionally(
-            error -> {
-              Throwable cause = Failures.cause(error);
-              return isEntityFailure(cause)
-                      || cause instanceof RequestReusedException
-                      || !node.isOpen(partition)
-                  ? failed(partition, item, cause, finalTo)
-                  : Refusals.at(node, item, rule, why, finalTo);
-            })
+        .thenCompose(_ -> {
+          // An entity looks for the name before it refuses a decision on no conflict.
+          EntityRef<C, E, S> ref = partition.entity(type.type(), item.id());
+          Choice<C> none = new Choice.Side<>(NO_EVENT);
+          if (refusal.mayRead()) {
+            return ref.decide(NO_EVENT, none, options)
+                .thenCompose(response -> committed(type.type(), ref, item, response));
+          }
+          // Comparing the hash would confirm a guess of the stored command.
+          RunOptions withoutHash = options.withRequest(requireNonNull(options.request()));
+          return ref.decide(NO_EVENT, none, withoutHash)
+              .thenCompose(response ->
+                  isOwn(partition, response, options.author())
+                      .thenApply(isOwn ->
+                          isOwn
+                              ? Verdict.applied(item.name(), response.place().text())
+                              : Refusals.at(node, item, rule, why, finalTo)));
+        })
+        .exceptionally(error -> {
+          Throwable cause = Failures.cause(error);
+          return isEntityFailure(cause)
+                  || cause instanceof RequestReusedException
+                  || !node.isOpen(partition)
+              ? failed(partition, item, cause, finalTo)
+              : Refusals.at(node, item, rule, why, finalTo);
+        })
         .thenApply(Optional::of);
   }
 
@@ -314,12 +303,11 @@ public final class EntityCommands implements Commands {
     }
     return partition
         .isWrittenBy(response.place().positions(), author)
-        .exceptionally(
-            error -> {
-              // The write may be stored, so it must not be refused.
-              throw new EntityUnavailableException(
-                  "the entity's journal is temporarily unreadable", error);
-            });
+        .exceptionally(error -> {
+          // The write may be stored, so it must not be refused.
+          throw new EntityUnavailableException(
+              "the entity's journal is temporarily unreadable", error);
+        });
   }
 
   private <C, E> Choice<C> choice(
@@ -352,29 +340,26 @@ public final class EntityCommands implements Commands {
       return completedFuture(applied);
     }
     return ref.conflicts()
-        .thenApply(
-            open ->
-                open.stream()
-                    .filter(one -> one.escalation().sides().contains(response.written().get(0)))
-                    .findFirst()
-                    .map(
-                        one ->
-                            Verdict.conflict(
-                                item.name(),
-                                position,
-                                conflicts.name(type.name(), item.id(), one.escalation().id()),
-                                "the write conflicts with a concurrent write and needs"
-                                    + " manual resolution"))
-                    .orElse(applied))
-        .exceptionally(
-            error -> {
-              if (Failures.cause(error) instanceof EntityErasedException erased) {
-                throw erased;
-              }
-              // The write is stored, so it must not be refused as a failure of the type's code.
-              throw new EntityUnavailableException(
-                  "the entity's conflicts are temporarily unreadable", error);
-            });
+        .thenApply(open ->
+            open.stream()
+                .filter(one -> one.escalation().sides().contains(response.written().get(0)))
+                .findFirst()
+                .map(one ->
+                    Verdict.conflict(
+                        item.name(),
+                        position,
+                        conflicts.name(type.name(), item.id(), one.escalation().id()),
+                        "the write conflicts with a concurrent write and needs"
+                            + " manual resolution"))
+                .orElse(applied))
+        .exceptionally(error -> {
+          if (Failures.cause(error) instanceof EntityErasedException erased) {
+            throw erased;
+          }
+          // The write is stored, so it must not be refused as a failure of the type's code.
+          throw new EntityUnavailableException(
+              "the entity's conflicts are temporarily unreadable", error);
+        });
   }
 
   /**

@@ -55,11 +55,10 @@ public record HistoryCheck(
     Map<Integer, List<TimedPositions>> parts = new TreeMap<>();
     for (TimedPositions stamp : stamps) {
       LogPositions.byPartition(node.layout(), stamp.rows())
-          .forEach(
-              (number, rows) ->
-                  parts
-                      .computeIfAbsent(number, _ -> new ArrayList<>())
-                      .add(new TimedPositions(rows, stamp.time())));
+          .forEach((number, rows) ->
+              parts
+                  .computeIfAbsent(number, _ -> new ArrayList<>())
+                  .add(new TimedPositions(rows, stamp.time())));
     }
     CompletionStage<HistoryCheck> all = completedFuture(EMPTY);
     for (Map.Entry<Integer, List<TimedPositions>> part : parts.entrySet()) {
@@ -79,10 +78,8 @@ public record HistoryCheck(
     for (TimedPositions stamp : stamps) {
       all = all.thenCombine(of(partition, stamp, true), HistoryCheck::and);
     }
-    return all.thenApply(
-        check ->
-            check.withPending(
-                check.pending.stream().reduce(TimedPositions::merge).stream().toList()));
+    return all.thenApply(check ->
+        check.withPending(check.pending.stream().reduce(TimedPositions::merge).stream().toList()));
   }
 
   private HistoryCheck withPending(List<TimedPositions> stamps) {
@@ -135,11 +132,10 @@ public record HistoryCheck(
                         : pending(seen));
               });
     }
-    return all.thenCompose(
-        check ->
-            check.isGivenUp || !check.lost.containsValue(0L)
-                ? completedFuture(check)
-                : withOmittedLogs(partition, stamp, check));
+    return all.thenCompose(check ->
+        check.isGivenUp || !check.lost.containsValue(0L)
+            ? completedFuture(check)
+            : withOmittedLogs(partition, stamp, check));
   }
 
   /**

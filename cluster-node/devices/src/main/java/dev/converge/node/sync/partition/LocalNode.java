@@ -11,8 +11,8 @@ import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.sync.registry.DeviceRecord;
 import dev.converge.pekko.NodeClock;
-import dev.converge.replica.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.replica.Partition;
 import dev.converge.replica.Partitions;
 import dev.converge.replica.partition.PartitionLayout;
 import dev.converge.replica.threads.Scheduler;
@@ -113,11 +113,10 @@ public final class LocalNode implements GatewayNode, AutoCloseable {
       clocks.put(number, partition.entities().clock());
       attached.put(number, local);
     }
-    partition.onClose(
-        () -> {
-          detach(local, gateway);
-          indexes.release(directory);
-        });
+    partition.onClose(() -> {
+      detach(local, gateway);
+      indexes.release(directory);
+    });
   }
 
   /** Creates the recent changes of one partition, which begin after {@code held}. */

@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.membership.Lineage;
 import dev.converge.engine.internal.membership.ReplicaSet;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.changes.LogPositions;
@@ -14,15 +15,14 @@ import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
-import dev.converge.replica.Partition;
 import dev.converge.pekko.SessionToken;
+import dev.converge.replica.Partition;
 import dev.converge.replica.entity.LocalBatch;
 import dev.converge.replica.entity.LocalRef;
 import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.membership.Replicas;
 import dev.converge.replica.partition.PartitionId;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
@@ -308,11 +308,10 @@ public final class LocalPartition implements HostedPartition {
             !rows.isEmpty()
                 && rows.lastDots().stream()
                     .map(last -> log.row(last.replica(), last.sequence()))
-                    .allMatch(
-                        row ->
-                            row.isPresent()
-                                && row.get().entry() instanceof LogEntry.Event event
-                                && author.equals(event.record().fields().author())),
+                    .allMatch(row ->
+                        row.isPresent()
+                            && row.get().entry() instanceof LogEntry.Event event
+                            && author.equals(event.record().fields().author())),
         worker);
   }
 

@@ -1,9 +1,9 @@
 package dev.converge.node.sync.partition;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.journal.ReplicaLog;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;

@@ -69,13 +69,12 @@ final class ForwardedCommands implements Commands {
   private CompletionStage<Optional<Verdict>> add(ForwardedWrite write) {
     Waiting waiting = new Waiting(write, new CompletableFuture<>());
     int partition = node.layout().partitionOf(write.item().id());
-    return inOrder(
-        () -> {
-          synchronized (this) {
-            unsent.computeIfAbsent(partition, _ -> new ArrayList<>()).add(waiting);
-          }
-          return waiting.result();
-        });
+    return inOrder(() -> {
+      synchronized (this) {
+        unsent.computeIfAbsent(partition, _ -> new ArrayList<>()).add(waiting);
+      }
+      return waiting.result();
+    });
   }
 
   @Override
@@ -105,11 +104,10 @@ final class ForwardedCommands implements Commands {
         CompletableFuture.allOf()
             .thenCompose(_ -> node.require(partition).write(writes))
             .exceptionally(error -> writes.stream().map(one -> one.undecided(error)).toList())
-            .thenAccept(
-                verdicts -> {
-                  for (int i = 0; i < all.size(); i++) {
-                    all.get(i).result().complete(verdicts.get(i));
-                  }
-                });
+            .thenAccept(verdicts -> {
+              for (int i = 0; i < all.size(); i++) {
+                all.get(i).result().complete(verdicts.get(i));
+              }
+            });
   }
 }

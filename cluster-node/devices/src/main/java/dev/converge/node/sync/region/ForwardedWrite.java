@@ -9,12 +9,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
-import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.Verdict.Violation;
+import dev.converge.edge.protocol.WriteName;
+import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.edge.protocol.internal.WriteItem.Corrected;
-import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.PrincipalJson;
 import dev.converge.node.security.access.User;
@@ -94,11 +94,10 @@ record ForwardedWrite(
   static CompletionStage<List<Optional<Verdict>>> runTogether(
       List<ForwardedWrite> parts, DeviceTypes types, EntityCommands commands) {
     return CompletableFuture.allOf()
-        .thenApply(
-            _ ->
-                parts.stream()
-                    .map(it -> new Commands.Part(it.typeIn(types), it.item, it.options))
-                    .toList())
+        .thenApply(_ ->
+            parts.stream()
+                .map(it -> new Commands.Part(it.typeIn(types), it.item, it.options))
+                .toList())
         .thenCompose(typed -> commands.runTogether(typed, parts.get(0).user))
         .exceptionally(error -> parts.stream().map(it -> it.undecided(error)).toList());
   }
@@ -134,17 +133,16 @@ record ForwardedWrite(
 
   private static void writeVerdict(BinaryWriter out, Optional<Verdict> result) {
     out.writeBoolean(result.isPresent());
-    result.ifPresent(
-        verdict -> {
-          out.writeString(verdict.is().name());
-          TEXT.writeNullable(out, verdict.place());
-          TEXT.writeNullable(out, verdict.rule());
-          TEXT.writeNullable(out, verdict.why());
-          // A refusal has no conflict, and the devices behind a worker of 0.7.0 ignore it there.
-          TEXT.writeNullable(
-              out, verdict.is() == Verdict.Is.REFUSED ? verdict.code() : verdict.conflict());
-          VIOLATIONS.write(out.writeVarint(verdict.after()), verdict.errors());
-        });
+    result.ifPresent(verdict -> {
+      out.writeString(verdict.is().name());
+      TEXT.writeNullable(out, verdict.place());
+      TEXT.writeNullable(out, verdict.rule());
+      TEXT.writeNullable(out, verdict.why());
+      // A refusal has no conflict, and the devices behind a worker of 0.7.0 ignore it there.
+      TEXT.writeNullable(
+          out, verdict.is() == Verdict.Is.REFUSED ? verdict.code() : verdict.conflict());
+      VIOLATIONS.write(out.writeVarint(verdict.after()), verdict.errors());
+    });
   }
 
   private Optional<Verdict> readVerdict(BinaryReader in) {

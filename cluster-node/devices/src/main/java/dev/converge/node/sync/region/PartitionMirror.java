@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.membership.Lineage;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.changes.RecentChanges;
 import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.changes.remote.CoalescedCall;
@@ -14,11 +15,10 @@ import dev.converge.node.sync.region.PartitionStatus.WithTails;
 import dev.converge.node.sync.registry.DeviceEntity;
 import dev.converge.pekko.NodeClock;
 import dev.converge.replica.partition.PartitionId;
-import dev.converge.replica.remote.Region;
 import dev.converge.replica.remote.Empty;
+import dev.converge.replica.remote.Region;
 import dev.converge.replica.remote.Subscription;
 import dev.converge.replica.threads.Scheduler;
-import dev.converge.entity.internal.types.Keys;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -172,12 +172,11 @@ final class PartitionMirror implements AutoCloseable {
         .thenCompose(
             reply -> fetchLineage(reply.body().status(), requestedAt).thenApply(_ -> reply))
         .thenApply(reply -> apply(reply.header(), reply.body(), requestedAt))
-        .whenComplete(
-            (_, error) -> {
-              if (error != null) {
-                lost();
-              }
-            });
+        .whenComplete((_, error) -> {
+          if (error != null) {
+            lost();
+          }
+        });
   }
 
   Lineage lineage() {

@@ -33,9 +33,9 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
+import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.Region;
 import dev.converge.replica.remote.Region.Delivery;
-import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.Service;
 import dev.converge.replica.remote.Wire;
 import dev.converge.replica.remote.WireFailures;
@@ -259,18 +259,16 @@ public final class PartitionServices {
     Stream.concat(local.held().entries().keySet().stream(), request.origins().stream())
         .forEach(origin -> ends.put(origin, PartitionStatus.LogEnd.of(local, origin)));
     return isContinuous(local, request)
-        .thenCompose(
-            isContinuous ->
-                changes(local, request, isContinuous)
-                    .thenApply(
-                        changes ->
-                            new PartitionStatus(
-                                isContinuous,
-                                finalTo,
-                                local.newestEvent(),
-                                local.isRolledBack(),
-                                ends,
-                                changes)));
+        .thenCompose(isContinuous ->
+            changes(local, request, isContinuous)
+                .thenApply(changes ->
+                    new PartitionStatus(
+                        isContinuous,
+                        finalTo,
+                        local.newestEvent(),
+                        local.isRolledBack(),
+                        ends,
+                        changes)));
   }
 
   /** A move loses nothing, but the database may have been restored while no host had it. */
@@ -310,13 +308,12 @@ public final class PartitionServices {
     return local
         .read(type, read.id(), read.level(), read.limit())
         .<ReadResult>thenApply(answer -> new Found(responseWires.of(type).encode(answer)))
-        .exceptionally(
-            error -> {
-              if (Failures.cause(error) instanceof EntityErasedException erased) {
-                return new Erased(erased);
-              }
-              throw new CompletionException(Failures.cause(error));
-            });
+        .exceptionally(error -> {
+          if (Failures.cause(error) instanceof EntityErasedException erased) {
+            return new Erased(erased);
+          }
+          throw new CompletionException(Failures.cause(error));
+        });
   }
 
   private <S> CompletionStage<Optional<byte[]>> readAt(

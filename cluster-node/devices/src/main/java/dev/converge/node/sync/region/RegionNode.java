@@ -60,10 +60,9 @@ public final class RegionNode implements GatewayNode, AutoCloseable {
     mirrors =
         IntStream.range(0, layout().count())
             .mapToObj(layout()::id)
-            .map(
-                id ->
-                    new PartitionMirror(
-                        id, region, responseWires, clock, host::newRecent, executor(), events))
+            .map(id ->
+                new PartitionMirror(
+                    id, region, responseWires, clock, host::newRecent, executor(), events))
             .toList();
   }
 
@@ -83,13 +82,12 @@ public final class RegionNode implements GatewayNode, AutoCloseable {
   public CompletionStage<Void> refresh(Set<Integer> partitions, VersionVector named) {
     Set<Integer> due = new TreeSet<>(partitions);
     LogPositions.byPartition(layout(), named)
-        .forEach(
-            (number, rows) -> {
-              if (find(number).filter(open -> open.held().covers(rows)).isEmpty()) {
-                mirrors.get(number).askAbout(rows);
-                due.add(number);
-              }
-            });
+        .forEach((number, rows) -> {
+          if (find(number).filter(open -> open.held().covers(rows)).isEmpty()) {
+            mirrors.get(number).askAbout(rows);
+            due.add(number);
+          }
+        });
     return allOf(due.stream().map(number -> mirrors.get(number).refresh()));
   }
 

@@ -133,13 +133,12 @@ final class RemotePartition implements GatewayPartition {
     }
     return mirror
         .refresh()
-        .thenApply(
-            _ -> {
-              if (!mirror.isCurrent(this) || !held().covers(header.held().rows())) {
-                throw SyncServices.unavailable(id.number());
-              }
-              return reply.body();
-            });
+        .thenApply(_ -> {
+          if (!mirror.isCurrent(this) || !held().covers(header.held().rows())) {
+            throw SyncServices.unavailable(id.number());
+          }
+          return reply.body();
+        });
   }
 
   private synchronized boolean accept(Header header) {
@@ -263,13 +262,12 @@ final class RemotePartition implements GatewayPartition {
   public <S> CompletionStage<EntityAnswer<S>> read(
       EntityType<?, ?, S> type, String entity, ReadLevel level, Duration limit) {
     return call(PartitionServices.READ, new Read(type.name(), entity, level, limit))
-        .thenApply(
-            result -> {
-              if (result instanceof Erased erased) {
-                throw erased.notice();
-              }
-              return responseWires.of(type).decode(((Found) result).answer());
-            });
+        .thenApply(result -> {
+          if (result instanceof Erased erased) {
+            throw erased.notice();
+          }
+          return responseWires.of(type).decode(((Found) result).answer());
+        });
   }
 
   @Override

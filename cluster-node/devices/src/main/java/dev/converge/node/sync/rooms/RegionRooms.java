@@ -1,16 +1,16 @@
 package dev.converge.node.sync.rooms;
 
 import dev.converge.edge.protocol.Frame;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.sync.rooms.HostedRooms.Source;
 import dev.converge.node.sync.rooms.RoomReports.Report;
 import dev.converge.replica.PeerQuestions;
 import dev.converge.replica.partition.PartitionLayout;
+import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.Region;
 import dev.converge.replica.remote.Region.Delivery;
-import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.Service;
 import dev.converge.replica.remote.Wire;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -120,11 +120,10 @@ public final class RegionRooms {
     List<CompletableFuture<Empty>> calls = new ArrayList<>();
     report.rooms().stream()
         .collect(Collectors.groupingBy(room -> layout.partitionOf(room.id())))
-        .forEach(
-            (partition, own) -> {
-              byte[] part = new Report(report.from(), own).encode();
-              calls.add(FROM_REGION.call(region, partition, part).toCompletableFuture());
-            });
+        .forEach((partition, own) -> {
+          byte[] part = new Report(report.from(), own).encode();
+          calls.add(FROM_REGION.call(region, partition, part).toCompletableFuture());
+        });
     return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
         .handle((_, _) -> RECEIVED);
   }

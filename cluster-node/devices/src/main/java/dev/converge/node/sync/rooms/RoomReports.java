@@ -86,9 +86,7 @@ final class RoomReports<R> {
     byte[] report = next(recipient);
     if (report != null) {
       var unused =
-          transport
-              .apply(recipient, report)
-              .whenCompleteAsync((_, _) -> send(recipient), executor);
+          transport.apply(recipient, report).whenCompleteAsync((_, _) -> send(recipient), executor);
     }
   }
 

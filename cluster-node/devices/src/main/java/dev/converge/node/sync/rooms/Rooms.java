@@ -3,10 +3,10 @@ package dev.converge.node.sync.rooms;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Frame.Peer;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.security.access.User;
 import dev.converge.node.sync.session.OpenSession;
-import dev.converge.entity.internal.types.Keys;
 import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -105,16 +105,14 @@ public final class Rooms {
     }
     String dropped;
     synchronized (this) {
-      Map<OpenSession, Member> members =
-          local.computeIfAbsent(room, _ -> new LinkedHashMap<>());
+      Map<OpenSession, Member> members = local.computeIfAbsent(room, _ -> new LinkedHashMap<>());
       // An earlier session of the same run may not have timed out yet.
       members
           .entrySet()
-          .removeIf(
-              other ->
-                  other.getKey() != session
-                      && isSameRun(other.getValue().peer(), self)
-                      && release(other.getValue()));
+          .removeIf(other ->
+              other.getKey() != session
+                  && isSameRun(other.getValue().peer(), self)
+                  && release(other.getValue()));
       release(members.put(session, new Member(self, memory, round)));
       hidden.remove(new Seat(session, room));
       Set<String> rooms = joined.computeIfAbsent(session, _ -> new LinkedHashSet<>());
@@ -228,12 +226,11 @@ public final class Rooms {
     synchronized (this) {
       Map<OpenSession, Member> all = local.getOrDefault(room, Map.of());
       members = List.copyOf(all.keySet());
-      all.forEach(
-          (session, member) -> {
-            if (session != except && member.round() >= round - 1) {
-              overtaken.add(new Seat(session, room));
-            }
-          });
+      all.forEach((session, member) -> {
+        if (session != except && member.round() >= round - 1) {
+          overtaken.add(new Seat(session, room));
+        }
+      });
     }
     members.stream()
         .filter(member -> member != except)
@@ -246,12 +243,11 @@ public final class Rooms {
     session
         .state()
         .takeChangedRooms()
-        .forEach(
-            (room, isEvicted) ->
-                changes.add(
-                    isEvicted
-                        ? new Frame.Peers(Keys.typeOf(room), Keys.idOf(room), List.of(), true)
-                        : others(session, room)));
+        .forEach((room, isEvicted) ->
+            changes.add(
+                isEvicted
+                    ? new Frame.Peers(Keys.typeOf(room), Keys.idOf(room), List.of(), true)
+                    : others(session, room)));
     return changes;
   }
 
@@ -335,13 +331,12 @@ public final class Rooms {
     takeOvertaken().forEach(seat -> seat.session().state().roomChanged(seat.room()));
     List<String> changed = new ArrayList<>();
     synchronized (this) {
-      remote.forEach(
-          (room, reports) -> {
-            reports.values().removeIf(report -> report.peers().isEmpty());
-            if (reports.values().removeIf(report -> now - report.at() > REPORT_TTL)) {
-              changed.add(room);
-            }
-          });
+      remote.forEach((room, reports) -> {
+        reports.values().removeIf(report -> report.peers().isEmpty());
+        if (reports.values().removeIf(report -> now - report.at() > REPORT_TTL)) {
+          changed.add(room);
+        }
+      });
       remote.values().removeIf(Map::isEmpty);
     }
     changed.forEach(room -> notifyMembers(room, null));

@@ -47,18 +47,17 @@ public final class DecidedBatches {
       highest = Math.max(highest, write.batch());
     }
     run.apply(isDuplicate)
-        .whenComplete(
-            (verdicts, error) -> {
-              if (error != null) {
-                forget(write.batch());
-                result.completeExceptionally(error);
-                return;
-              }
-              if (verdicts.items().stream().allMatch(verdict -> verdict.place() != null)) {
-                forget(write.batch());
-              }
-              result.complete(verdicts);
-            });
+        .whenComplete((verdicts, error) -> {
+          if (error != null) {
+            forget(write.batch());
+            result.completeExceptionally(error);
+            return;
+          }
+          if (verdicts.items().stream().allMatch(verdict -> verdict.place() != null)) {
+            forget(write.batch());
+          }
+          result.complete(verdicts);
+        });
     return result;
   }
 

@@ -2,10 +2,10 @@ package dev.converge.node.sync.session;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.config.internal.LowestClients;
 import dev.converge.pekko.SessionToken;
@@ -91,14 +91,13 @@ public final class GatewaySession {
   public static Frame.@Nullable Problem outdated(Frame.Hello hello, LowestClients lowest) {
     return lowest
         .upgradeFor(hello.client())
-        .map(
-            wanted ->
-                new Frame.Problem(
-                    Frame.Problem.UPGRADE_REQUIRED,
-                    "Install " + wanted + " or newer; your changes are kept.",
-                    "client",
-                    0,
-                    Frame.PROTOCOL))
+        .map(wanted ->
+            new Frame.Problem(
+                Frame.Problem.UPGRADE_REQUIRED,
+                "Install " + wanted + " or newer; your changes are kept.",
+                "client",
+                0,
+                Frame.PROTOCOL))
         .orElse(null);
   }
 
@@ -224,14 +223,13 @@ public final class GatewaySession {
   void safe(SessionToken rows) {
     unsafe
         .entrySet()
-        .removeIf(
-            write -> {
-              boolean is = rows.covers(write.getValue());
-              if (is) {
-                newlySafe.add(write.getKey());
-              }
-              return is;
-            });
+        .removeIf(write -> {
+          boolean is = rows.covers(write.getValue());
+          if (is) {
+            newlySafe.add(write.getKey());
+          }
+          return is;
+        });
   }
 
   boolean hasNewlySafe() {

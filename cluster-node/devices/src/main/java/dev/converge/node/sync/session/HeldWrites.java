@@ -1,7 +1,7 @@
 package dev.converge.node.sync.session;
 
-import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.edge.protocol.internal.WriteItem;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.converge.node.sync.session;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.node.changes.LogPositions;
 import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.security.access.Principal;
@@ -159,11 +159,10 @@ public final class OpenSession {
 
   /** Works like {@link GatewaySession#sent}. */
   public void sent(String key, @Nullable String seen) {
-    with(
-        session -> {
-          session.sent(key, seen);
-          return true;
-        });
+    with(session -> {
+      session.sent(key, seen);
+      return true;
+    });
   }
 
   public String device() {

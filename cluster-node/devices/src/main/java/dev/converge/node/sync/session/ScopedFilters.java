@@ -1,7 +1,7 @@
 package dev.converge.node.sync.session;
 
-import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.node.security.access.Scopes;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,11 +51,10 @@ public record ScopedFilters(List<Filter> granted, List<Filter> denied) {
   public Optional<Frame.Problem> firstRefusal() {
     return denied.stream()
         .findFirst()
-        .map(
-            first ->
-                refusal(
-                    first.type(),
-                    first.prefix() == null ? first.ids().first() : first.prefix() + "..."));
+        .map(first ->
+            refusal(
+                first.type(),
+                first.prefix() == null ? first.ids().first() : first.prefix() + "..."));
   }
 
   /** Returns a positive hash of the scopes that is the same at every node. */

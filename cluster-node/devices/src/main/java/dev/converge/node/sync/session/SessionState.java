@@ -56,12 +56,11 @@ public final class SessionState {
 
   /** Replaces what the device wants, and wakes the polls for what it wanted before. */
   public void hello(Frame.Hello again, long now) {
-    replaceAttachment(
-        () -> {
-          session.hello(again);
-          activity.hello(again, now);
-          return null;
-        });
+    replaceAttachment(() -> {
+      session.hello(again);
+      activity.hello(again, now);
+      return null;
+    });
   }
 
   public @Nullable Attachment attachment() {
@@ -135,11 +134,10 @@ public final class SessionState {
   /** Ends the session, and tells the device why if it is listening. */
   public void end(Frame.Problem why) {
     // In one step: a poll that saw only the disconnection would return without the reason.
-    announce(
-        () -> {
-          end = why;
-          activity.disconnected();
-        });
+    announce(() -> {
+      end = why;
+      activity.disconnected();
+    });
     replaceAttachment(() -> null);
   }
 

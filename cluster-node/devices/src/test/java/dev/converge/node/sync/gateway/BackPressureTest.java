@@ -3,9 +3,9 @@ package dev.converge.node.sync.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.protocol.WriteName;
 import dev.converge.edge.protocol.internal.BatchPart;
 import dev.converge.edge.protocol.internal.WriteItem;
-import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.json.Json;
 import java.util.ArrayList;
 import java.util.Collections;

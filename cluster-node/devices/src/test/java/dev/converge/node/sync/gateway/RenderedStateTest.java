@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import java.util.List;
 import org.junit.jupiter.api.Test;

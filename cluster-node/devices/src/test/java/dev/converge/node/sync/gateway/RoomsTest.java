@@ -3,6 +3,7 @@ package dev.converge.node.sync.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.edge.protocol.Frame;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
@@ -11,7 +12,6 @@ import dev.converge.node.sync.rooms.Rooms;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.node.sync.session.SessionStatistics;
 import dev.converge.replica.memory.MemoryBudget;
-import dev.converge.entity.internal.types.Keys;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;

@@ -2,8 +2,8 @@ package dev.converge.node.sync.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.AccessRules;
 import java.util.HashSet;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteName;
 import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.edge.protocol.internal.WriteItem.Corrected;
-import dev.converge.edge.protocol.WriteName;
 import dev.converge.pekko.RunOptions;
 import java.util.List;
 import java.util.Optional;

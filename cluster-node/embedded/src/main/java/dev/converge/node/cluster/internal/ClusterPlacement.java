@@ -1,7 +1,6 @@
 package dev.converge.node.cluster.internal;
 
 import dev.converge.node.cluster.Faults;
-
 import dev.converge.node.config.NodeConfig;
 import dev.converge.replica.Partitions;
 import dev.converge.replica.remote.Region;

@@ -3,18 +3,16 @@ package dev.converge.node.cluster.internal;
 import com.typesafe.config.Config;
 import dev.converge.edge.internal.mqtt.Broker;
 import dev.converge.node.config.AccessConfig.WithoutToken;
-import dev.converge.node.config.internal.AccessSettings;
-import dev.converge.node.config.internal.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.TlsConfig;
+import dev.converge.node.config.internal.AccessSettings;
+import dev.converge.node.config.internal.NetworkConfig;
 import dev.converge.replica.connection.Secret;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Finds the settings with which a node would admit strangers, and so must not start.
- */
+/** Finds the settings with which a node would admit strangers, and so must not start. */
 public final class Exposure {
   /** The remedy for a node that needs peers, but cannot authenticate them. */
   public static final String ADD_SECRET =

@@ -23,21 +23,19 @@ public final class HttpCalls {
     // Only one side ends the call, so that no function of the caller is interrupted.
     AtomicBoolean hasEnded = new AtomicBoolean();
     FutureTask<Boolean> call =
-        new FutureTask<>(
-            () -> {
-              try {
-                HttpResponse<T> response = client.send(request, handler);
-                return !hasEnded.getAndSet(true) && result.complete(response);
-              } catch (Throwable e) {
-                return !hasEnded.getAndSet(true) && result.completeExceptionally(e);
-              }
-            });
-    result.whenComplete(
-        (_, _) -> {
-          if (!hasEnded.getAndSet(true)) {
-            call.cancel(true);
+        new FutureTask<>(() -> {
+          try {
+            HttpResponse<T> response = client.send(request, handler);
+            return !hasEnded.getAndSet(true) && result.complete(response);
+          } catch (Throwable e) {
+            return !hasEnded.getAndSet(true) && result.completeExceptionally(e);
           }
         });
+    result.whenComplete((_, _) -> {
+      if (!hasEnded.getAndSet(true)) {
+        call.cancel(true);
+      }
+    });
     Daemon.SHARED.execute(call);
     return result;
   }

@@ -99,9 +99,8 @@ final class Introduction {
     Map<String, String> sent = Map.copyOf(addresses);
     placement
         .introduceAtHost(partition, sent)
-        .whenComplete(
-            (isDelivered, error) ->
-                delivered(partition, error == null && isDelivered ? sent : Map.of()));
+        .whenComplete((isDelivered, error) ->
+            delivered(partition, error == null && isDelivered ? sent : Map.of()));
   }
 
   private synchronized void delivered(int partition, Map<String, String> addresses) {

@@ -1,9 +1,9 @@
 package dev.converge.node.cluster.internal;
 
 import com.typesafe.config.Config;
-import dev.converge.node.config.internal.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.config.internal.NetworkConfig;
 import dev.converge.node.security.NodeTls;
 import dev.converge.replica.connection.ConnectionSettings;
 import dev.converge.replica.connection.Secret;

@@ -40,11 +40,10 @@ public final class PartitionRemarks {
     String byNode =
         REPLICA
             .matcher(message)
-            .replaceAll(
-                match -> {
-                  String node = partition.nodeName(match.group(1));
-                  return Matcher.quoteReplacement(nodes.contains(node) ? node : match.group());
-                });
+            .replaceAll(match -> {
+              String node = partition.nodeName(match.group(1));
+              return Matcher.quoteReplacement(nodes.contains(node) ? node : match.group());
+            });
     partitions.computeIfAbsent(byNode, _ -> new TreeSet<>()).add(partition.number());
   }
 

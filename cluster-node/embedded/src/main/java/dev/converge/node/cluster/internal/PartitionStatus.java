@@ -57,9 +57,8 @@ public record PartitionStatus(
         .status()
         .toCompletableFuture()
         .orTimeout(LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-        .handle(
-            (status, _) ->
-                new PartitionStatus(
-                    partition.id(), Optional.empty(), rows, Optional.ofNullable(status)));
+        .handle((status, _) ->
+            new PartitionStatus(
+                partition.id(), Optional.empty(), rows, Optional.ofNullable(status)));
   }
 }

@@ -85,14 +85,13 @@ final class PeerDirectory {
       if (asked.add(name)) {
         questions
             .ask(name, TOPIC, new byte[0], ANSWER_LIMIT)
-            .whenComplete(
-                (answer, error) -> {
-                  if (error == null) {
-                    parse(name, new String(answer, UTF_8)).ifPresent(it -> learned.put(name, it));
-                  } else {
-                    asked.remove(name);
-                  }
-                });
+            .whenComplete((answer, error) -> {
+              if (error == null) {
+                parse(name, new String(answer, UTF_8)).ifPresent(it -> learned.put(name, it));
+              } else {
+                asked.remove(name);
+              }
+            });
       }
     }
   }

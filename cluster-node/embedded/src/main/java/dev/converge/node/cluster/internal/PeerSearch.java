@@ -1,10 +1,9 @@
 package dev.converge.node.cluster.internal;
 
-import dev.converge.node.cluster.Faults;
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.converge.node.cluster.Faults;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.replica.connection.PeerConnections;
@@ -91,13 +90,12 @@ final class PeerSearch {
     answer
         // The request's own timeout ends with the headers.
         .orTimeout(ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-        .whenComplete(
-            (response, failure) -> {
-              asking.remove(peer.name());
-              if (failure == null && response.statusCode() == 200) {
-                answered(peer, response.body());
-              }
-            });
+        .whenComplete((response, failure) -> {
+          asking.remove(peer.name());
+          if (failure == null && response.statusCode() == 200) {
+            answered(peer, response.body());
+          }
+        });
   }
 
   private void answered(Peer peer, String body) {

@@ -1,16 +1,15 @@
 package dev.converge.node.cluster.internal;
 
-import dev.converge.node.cluster.Faults;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.node.cluster.Faults;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.json.Json;
 import dev.converge.replica.Partition;
 import dev.converge.replica.Partitions;
+import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.Region;
 import dev.converge.replica.remote.Region.Delivery;
-import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.Service;
 import dev.converge.replica.remote.Wire;
 import dev.converge.replica.threads.Scheduler;

@@ -1,10 +1,10 @@
 package dev.converge.node.cluster.internal;
 
 import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.Region;
 import dev.converge.replica.remote.Region.Delivery;
 import dev.converge.replica.remote.Region.WorkerState;
-import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.Service;
 import dev.converge.replica.remote.Wire;
 import java.time.Duration;
@@ -72,12 +72,10 @@ public final class RegionFaults {
   private CompletableFuture<?> tell(WorkerState worker, String changed) {
     return SERVICE
         .callWorker(region, worker.name(), changed)
-        .exceptionally(
-            error -> {
-              LOG.warn(
-                  "{} will apply the simulated fault late: {}", worker.name(), error.toString());
-              return Empty.VALUE;
-            })
+        .exceptionally(error -> {
+          LOG.warn("{} will apply the simulated fault late: {}", worker.name(), error.toString());
+          return Empty.VALUE;
+        })
         .toCompletableFuture();
   }
 

@@ -1,18 +1,17 @@
 package dev.converge.node.config.internal;
 
-import dev.converge.node.config.AccessConfig;
-import dev.converge.node.config.InvalidConfigException;
-import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.Problem;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
+import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.AccessConfig.WithoutToken;
+import dev.converge.node.config.InvalidConfigException;
+import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.node.config.Problem;
 import dev.converge.replica.partition.PartitionLayout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -109,12 +108,11 @@ public record AccessSettings(
   public static Set<String> types(Config settings) {
     Set<String> types = new TreeSet<>();
     if (settings.hasPath(PATH) && settings.getValue(PATH) instanceof ConfigObject access) {
-      access.forEach(
-          (type, rules) -> {
-            if (rules instanceof ConfigObject) {
-              types.add(type);
-            }
-          });
+      access.forEach((type, rules) -> {
+        if (rules instanceof ConfigObject) {
+          types.add(type);
+        }
+      });
     }
     return types;
   }

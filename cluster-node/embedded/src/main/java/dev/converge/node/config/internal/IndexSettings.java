@@ -1,17 +1,14 @@
 package dev.converge.node.config.internal;
 
-import dev.converge.node.config.NodeConfig;
-
 import com.typesafe.config.Config;
+import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/**
- * Reads {@code converge.indexes}.
- */
+/** Reads {@code converge.indexes}. */
 public final class IndexSettings {
   private static final int MAX_PATHS = 8;
   private static final String PATHS =

@@ -1,10 +1,9 @@
 package dev.converge.node.config.internal;
 
-import dev.converge.node.config.NodeConfig;
-
 import com.typesafe.config.Config;
-import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.entity.internal.EntityLifetime;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -52,22 +51,18 @@ public record LifetimeSettings(
         age -> "before " + now.minus(age).truncatedTo(ChronoUnit.SECONDS);
     String written = "a " + type + " that was last written ";
     List<String> all = new ArrayList<>();
-    expireAt.ifPresent(
-        field ->
-            all.add(
-                "a %s whose field '%s' has a past time expires at once".formatted(type, field)));
-    expireAfter.ifPresent(
-        idle ->
-            all.add(
-                written
-                    + before.apply(idle)
-                    + " expires at once"
-                    + expireAt.map(_ -> ", unless that field has a value").orElse("")));
-    purgeAfter.ifPresent(
-        idle ->
-            all.add(
-                "a %s that was deleted or expired %s is purged at once, and cannot be restored"
-                    .formatted(type, before.apply(Collections.max(List.of(idle, horizon))))));
+    expireAt.ifPresent(field ->
+        all.add("a %s whose field '%s' has a past time expires at once".formatted(type, field)));
+    expireAfter.ifPresent(idle ->
+        all.add(
+            written
+                + before.apply(idle)
+                + " expires at once"
+                + expireAt.map(_ -> ", unless that field has a value").orElse("")));
+    purgeAfter.ifPresent(idle ->
+        all.add(
+            "a %s that was deleted or expired %s is purged at once, and cannot be restored"
+                .formatted(type, before.apply(Collections.max(List.of(idle, horizon))))));
     all.add(
         written
             + before.apply(Collections.max(List.of(retention, horizon)))

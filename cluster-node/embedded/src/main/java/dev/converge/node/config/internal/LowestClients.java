@@ -46,11 +46,9 @@ public record LowestClients(List<String> entries) {
     String[] own = client.split("[/ ]", 2);
     return entries.stream()
         .map(entry -> entry.split("/"))
-        .filter(
-            lowest ->
-                lowest[0].equals(own[0])
-                    && Arrays.compare(numbers(own.length < 2 ? "" : own[1]), numbers(lowest[1]))
-                        < 0)
+        .filter(lowest ->
+            lowest[0].equals(own[0])
+                && Arrays.compare(numbers(own.length < 2 ? "" : own[1]), numbers(lowest[1])) < 0)
         .map(lowest -> String.join(" ", lowest))
         .findFirst();
   }

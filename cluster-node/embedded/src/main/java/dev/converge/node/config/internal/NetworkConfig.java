@@ -1,18 +1,15 @@
 package dev.converge.node.config.internal;
 
-import dev.converge.node.config.DatabaseConfig;
-import dev.converge.node.config.Problem;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigResolveOptions;
+import dev.converge.node.config.DatabaseConfig;
+import dev.converge.node.config.Problem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The settings of {@code converge.link} and {@code converge.actors}. Immutable.
- */
+/** The settings of {@code converge.link} and {@code converge.actors}. Immutable. */
 public final class NetworkConfig {
   /** The requirement of {@code converge.actors.journal = jdbc}. */
   public static final String JDBC_NEEDS =

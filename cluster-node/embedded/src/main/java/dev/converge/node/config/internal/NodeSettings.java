@@ -1,10 +1,9 @@
 package dev.converge.node.config.internal;
 
-import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.TlsConfig;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.TlsConfig;
 import java.util.List;
 
 /**

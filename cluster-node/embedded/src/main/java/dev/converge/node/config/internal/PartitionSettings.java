@@ -1,18 +1,15 @@
 package dev.converge.node.config.internal;
 
-import dev.converge.node.config.NodeConfig;
-
 import com.typesafe.config.Config;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.config.NodeConfig;
 import dev.converge.replica.partition.PartitionId;
 import dev.converge.replica.partition.PartitionLayout;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Reads {@code converge.partitions}.
- */
+/** Reads {@code converge.partitions}. */
 public final class PartitionSettings {
   private static final String PATH = "converge.partitions";
   private static final int MAX_SEGMENTS = 16;
@@ -71,9 +68,8 @@ public final class PartitionSettings {
         .map(last::replicaName)
         .filter(replica -> !ReplicaId.isValidName(replica))
         .findFirst()
-        .map(
-            replica ->
-                "is %s, so the replica name %s would exceed 64 characters; shorten the node's name"
-                    .formatted(layout.count(), replica));
+        .map(replica ->
+            "is %s, so the replica name %s would exceed 64 characters; shorten the node's name"
+                .formatted(layout.count(), replica));
   }
 }

@@ -1,8 +1,7 @@
 package dev.converge.node.config.internal;
 
-import dev.converge.node.config.Problem;
-
 import com.typesafe.config.Config;
+import dev.converge.node.config.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,15 +1,14 @@
 package dev.converge.node.config.internal;
 
-import dev.converge.node.config.DatabaseConfig;
-import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.Problem;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.config.DatabaseConfig;
+import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.config.Problem;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -66,7 +65,8 @@ public record RegionSettings(
     return settings;
   }
 
-  public static Optional<RegionSettings> read(Section converge, String worker, DatabaseConfig database) {
+  public static Optional<RegionSettings> read(
+      Section converge, String worker, DatabaseConfig database) {
     Section region = converge.section("region");
     Section others = converge.section("regions");
     String name =

@@ -6,9 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.Function;
 
-/**
- * Reads {@code converge.replicas}.
- */
+/** Reads {@code converge.replicas}. */
 public final class RetirementSettings {
   private static final String SECTION = "converge.replicas";
   private static final String RETIRE = "retire-after";

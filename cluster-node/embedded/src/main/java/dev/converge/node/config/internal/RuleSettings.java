@@ -1,9 +1,8 @@
 package dev.converge.node.config.internal;
 
+import com.typesafe.config.Config;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig;
-
-import com.typesafe.config.Config;
 import dev.converge.replica.partition.PartitionLayout;
 import java.util.Set;
 

@@ -1,7 +1,5 @@
 package dev.converge.node.config.internal;
 
-import dev.converge.node.config.Problem;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -15,6 +13,7 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import dev.converge.crdt.internal.ConfiguredPath;
+import dev.converge.node.config.Problem;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,7 +45,8 @@ public final class Section {
   private final Set<String> known = new LinkedHashSet<>();
   private final Set<String> removed = new HashSet<>();
 
-  public Section(ConfigObject object, String path, List<Problem> problems, Consumer<Problem> warnings) {
+  public Section(
+      ConfigObject object, String path, List<Problem> problems, Consumer<Problem> warnings) {
     this.object = object;
     this.path = path;
     this.problems = problems;

@@ -1,11 +1,10 @@
 package dev.converge.node.config.internal;
 
 import dev.converge.node.config.DatabaseConfig;
-import dev.converge.node.config.EntitiesConfig;
-import dev.converge.node.config.NodeConfig;
-
 import dev.converge.node.config.DatabaseConfig.Durability;
 import dev.converge.node.config.DatabaseConfig.Kind;
+import dev.converge.node.config.EntitiesConfig;
+import dev.converge.node.config.NodeConfig;
 import dev.converge.replica.postgres.PasswordFile;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -197,9 +196,7 @@ public final class StorageKeys {
     String user =
         section.text("user", text -> !text.isBlank(), "must be the name of a database user", "");
     String password =
-        section.has("password")
-            ? section.text("password", _ -> true, "must be a string", "")
-            : "";
+        section.has("password") ? section.text("password", _ -> true, "must be a string", "") : "";
     if (section.has("password-file")) {
       password = passwordFile(section);
     }

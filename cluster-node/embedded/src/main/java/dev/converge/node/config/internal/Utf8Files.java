@@ -1,7 +1,5 @@
 package dev.converge.node.config.internal;
 
-import dev.converge.node.config.Problem;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -13,6 +11,7 @@ import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigParseable;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigSyntax;
+import dev.converge.node.config.Problem;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;

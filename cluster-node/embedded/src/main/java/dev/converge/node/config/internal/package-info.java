@@ -1,6 +1,4 @@
-/**
- * Reads and validates the sections of a node's configuration.
- */
+/** Reads and validates the sections of a node's configuration. */
 @NullMarked
 package dev.converge.node.config.internal;
 

@@ -1,7 +1,6 @@
 package dev.converge.node.extension.internal;
 
 import dev.converge.node.extension.Converge;
-
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ExtendedActorSystem;
 

@@ -1,6 +1,4 @@
-/**
- * Starts an actor system's node on demand.
- */
+/** Starts an actor system's node on demand. */
 @NullMarked
 package dev.converge.node.extension.internal;
 

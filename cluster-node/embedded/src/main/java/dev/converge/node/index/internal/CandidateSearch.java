@@ -1,13 +1,12 @@
 package dev.converge.node.index.internal;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.index.IndexCount;
 import dev.converge.node.index.IndexGroups;
 import dev.converge.node.index.IndexPage;
-import dev.converge.node.index.IndexQuery;
-
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.node.index.internal.Found.Present;
 import dev.converge.node.index.IndexPage.Hit;
+import dev.converge.node.index.IndexQuery;
+import dev.converge.node.index.internal.Found.Present;
 import dev.converge.node.index.internal.KeyRange.Position;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -168,10 +167,9 @@ final class CandidateSearch {
         .sorted(
             new SortedCandidates.Scan(
                 definition.id(), within, prefixes, query.isDescending(), limit))
-        .map(
-            found ->
-                Stream.concat(found.entries().stream(), lookUp(found.unsorted(), within).stream())
-                    .toList());
+        .map(found ->
+            Stream.concat(found.entries().stream(), lookUp(found.unsorted(), within).stream())
+                .toList());
   }
 
   private List<Position> lookUp(List<String> ids, KeyRange within) {
@@ -192,10 +190,7 @@ final class CandidateSearch {
     List<String> ids = candidates.ids("", IDS_AT_ONCE);
     while (!ids.isEmpty()) {
       visitor.accept(lookUp(ids, within));
-      ids =
-          ids.size() < IDS_AT_ONCE
-              ? List.of()
-              : candidates.ids(ids.getLast(), IDS_AT_ONCE);
+      ids = ids.size() < IDS_AT_ONCE ? List.of() : candidates.ids(ids.getLast(), IDS_AT_ONCE);
     }
   }
 

@@ -1,8 +1,7 @@
 package dev.converge.node.index.internal;
 
-import dev.converge.node.index.IndexQuery;
-
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.index.IndexQuery;
 import dev.converge.node.index.internal.KeyRange.Position;
 import dev.converge.replica.Partition;
 import dev.converge.replica.entity.StateReader;

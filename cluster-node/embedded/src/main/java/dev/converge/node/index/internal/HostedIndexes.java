@@ -1,15 +1,14 @@
 package dev.converge.node.index.internal;
 
-import dev.converge.node.index.IndexBuildingException;
-import dev.converge.node.index.IndexQuery;
-
 import dev.converge.node.derived.DerivedFile;
 import dev.converge.node.derived.IndexHandover;
 import dev.converge.node.derived.JournalFollower.Setup;
-import dev.converge.replica.Partition;
+import dev.converge.node.index.IndexBuildingException;
+import dev.converge.node.index.IndexQuery;
 import dev.converge.pekko.PartitionUnavailableException;
-import dev.converge.replica.Partitions;
 import dev.converge.pekko.SessionToken;
+import dev.converge.replica.Partition;
+import dev.converge.replica.Partitions;
 import dev.converge.replica.entity.LocalRef;
 import dev.converge.replica.partition.PartitionId;
 import dev.converge.replica.partition.PartitionLayout;
@@ -68,9 +67,8 @@ final class HostedIndexes {
    */
   void start(Function<PartitionId, Path> directories, ThreadScheduler updates, long bytes) {
     PartitionLayout layout = partitions.layout();
-    partitions.onOpen(
-        partition ->
-            attach(partition, directories.apply(partition.id()), updates, bytes / layout.count()));
+    partitions.onOpen(partition ->
+        attach(partition, directories.apply(partition.id()), updates, bytes / layout.count()));
   }
 
   private void attach(Partition partition, Path directory, ThreadScheduler updates, long bytes) {
@@ -87,11 +85,10 @@ final class HostedIndexes {
         new PartitionIndexes(new Setup(partition, file, handover, updates, bytes), types);
     attached.put(number, indexes);
     indexes.start();
-    partition.onClose(
-        () -> {
-          attached.remove(number, indexes);
-          indexes.close();
-        });
+    partition.onClose(() -> {
+      attached.remove(number, indexes);
+      indexes.close();
+    });
   }
 
   /** Returns the indexes that can be queried, sorted by type and name. */
@@ -152,10 +149,8 @@ final class HostedIndexes {
         .entities()
         .awaitSession(token, "", timeout)
         .toCompletableFuture()
-        .thenCompose(
-            _ ->
-                caughtUp(
-                    indexes, index, query, timeout.minusNanos(System.nanoTime() - start), true));
+        .thenCompose(_ ->
+            caughtUp(indexes, index, query, timeout.minusNanos(System.nanoTime() - start), true));
   }
 
   CompletableFuture<IndexView> caughtUp(

@@ -1,17 +1,16 @@
 package dev.converge.node.index.internal;
 
-import dev.converge.node.index.IndexQuery;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.converge.entity.internal.StoredStates;
+import dev.converge.entity.internal.builtin.DocumentType;
 import dev.converge.node.config.internal.IndexColumn;
 import dev.converge.node.entity.Cart;
-import dev.converge.entity.internal.builtin.DocumentType;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.index.IndexQuery;
 import dev.converge.node.index.internal.KeyRange.Position;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityType;
-import dev.converge.entity.internal.StoredStates;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.remote.TypeWire;
 import java.time.Instant;
@@ -27,9 +26,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/**
- * An index of one entity type: its name, and the function from a state to its keys. Immutable.
- */
+/** An index of one entity type: its name, and the function from a state to its keys. Immutable. */
 public final class IndexDefinition {
   private static final Logger LOG = Loggers.of(IndexDefinition.class);
 

@@ -189,43 +189,41 @@ public final class IndexFile implements AutoCloseable {
     erasures += hasErased ? 1 : 0;
     stamp++;
     catalog =
-        tables.write(
-            connection -> {
-              IndexWrites writes = new IndexWrites(connection, type.name());
-              writes.replace(entities, numbers, stamp);
-              for (int i = 0; i < numbers.size(); i++) {
-                if (textIndexes.contains(type.indexes().get(i))) {
-                  writes.replaceWords(entities, i, numbers.get(i));
-                }
-              }
-              save(connection);
-              return writes.changesMarkers() ? IndexCatalog.read(connection) : catalog;
-            });
+        tables.write(connection -> {
+          IndexWrites writes = new IndexWrites(connection, type.name());
+          writes.replace(entities, numbers, stamp);
+          for (int i = 0; i < numbers.size(); i++) {
+            if (textIndexes.contains(type.indexes().get(i))) {
+              writes.replaceWords(entities, i, numbers.get(i));
+            }
+          }
+          save(connection);
+          return writes.changesMarkers() ? IndexCatalog.read(connection) : catalog;
+        });
     if (hasErased && textIndexes.isEmpty()) {
       scrub(erasures);
     }
   }
 
   /** See {@link IndexCatalog#advance}. */
-  public void advanceBuild(IndexedType type, String last, int count, boolean isDone) throws SQLException {
+  public void advanceBuild(IndexedType type, String last, int count, boolean isDone)
+      throws SQLException {
     catalog =
-        tables.write(
-            connection -> {
-              IndexCatalog.advance(connection, type.name(), last, count, isDone);
-              return IndexCatalog.read(connection);
-            });
+        tables.write(connection -> {
+          IndexCatalog.advance(connection, type.name(), last, count, isDone);
+          return IndexCatalog.read(connection);
+        });
   }
 
   /** See {@link IndexWrites#move}. */
   public void move(IndexDefinition index, Position entry, long since, List<byte[]> targets)
       throws SQLException {
-    tables.write(
-        connection -> {
-          new IndexWrites(connection, index.type().name())
-              .move(stored(index).number(), entry, since, targets);
-          // If the journal lost the firing that removed an entry, the file must not be used.
-          return save(connection);
-        });
+    tables.write(connection -> {
+      new IndexWrites(connection, index.type().name())
+          .move(stored(index).number(), entry, since, targets);
+      // If the journal lost the firing that removed an entry, the file must not be used.
+      return save(connection);
+    });
   }
 
   /** Runs queries on one snapshot of the file; fails once the file is closed. */

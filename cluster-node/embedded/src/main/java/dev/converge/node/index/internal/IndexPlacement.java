@@ -4,7 +4,6 @@ import dev.converge.node.index.IndexCount;
 import dev.converge.node.index.IndexGroups;
 import dev.converge.node.index.IndexPage;
 import dev.converge.node.index.IndexQuery;
-
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;

@@ -1,9 +1,8 @@
 package dev.converge.node.index.internal;
 
-import dev.converge.node.index.IndexStatus;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import dev.converge.node.index.IndexStatus;
 import dev.converge.node.json.Json;
 import java.util.Optional;
 

@@ -1,11 +1,10 @@
 package dev.converge.node.index.internal;
 
-import dev.converge.node.index.IndexCount;
-import dev.converge.node.index.IndexQuery;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.util.RawValue;
+import dev.converge.node.index.IndexCount;
+import dev.converge.node.index.IndexQuery;
 import dev.converge.node.index.internal.IndexReads.EntityRow;
 import dev.converge.node.index.internal.KeyRange.Position;
 import dev.converge.node.json.BadInputException;

@@ -2,7 +2,6 @@ package dev.converge.node.index.internal;
 
 import dev.converge.node.index.IndexCount;
 import dev.converge.node.index.IndexQuery;
-
 import dev.converge.node.index.internal.IndexWire.EntriesRequest;
 import dev.converge.node.index.internal.IndexWire.Page;
 import dev.converge.node.index.internal.IndexWire.StatesRequest;

@@ -6,7 +6,6 @@ import dev.converge.node.index.IndexPage;
 import dev.converge.node.index.IndexQuery;
 import dev.converge.node.index.IndexStatus;
 import dev.converge.node.index.Indexes;
-
 import dev.converge.node.index.internal.IndexPlacement.Search;
 import dev.converge.node.index.internal.IndexReads.EntityRow;
 import dev.converge.node.index.internal.KeyRange.Position;
@@ -164,12 +163,11 @@ public final class IndexService implements Indexes, AutoCloseable {
   /** Works like {@link Indexes#aggregate} among candidates, and reads the state of each match. */
   public CompletionStage<IndexGroups> aggregate(
       EntityType<?, ?, ?> type, IndexQuery query, int groupBy, Candidates among) {
-    return staged(
-        () -> {
-          Search search = search(type, query);
-          Totals totals = new Totals(search.index(), query, groupBy);
-          return among(search, among, true, it -> it.aggregate(totals));
-        });
+    return staged(() -> {
+      Search search = search(type, query);
+      Totals totals = new Totals(search.index(), query, groupBy);
+      return among(search, among, true, it -> it.aggregate(totals));
+    });
   }
 
   private Search search(EntityType<?, ?, ?> type, IndexQuery query) {
@@ -203,16 +201,15 @@ public final class IndexService implements Indexes, AutoCloseable {
       int partition, IndexDefinition index, @Nullable Due after, Instant until, int limit) {
     KeyRange all = KeyRange.of(IndexKeys.time(Instant.MIN), IndexKeys.after(IndexKeys.time(until)));
     KeyRange range = after == null ? all : all.following(positionOf(after), false);
-    return staged(
-        () ->
-            hosted
-                .caughtUp(
-                    hosted.of(partition),
-                    index,
-                    IndexQuery.by(index.name()),
-                    IndexQuery.DEFAULT_TIMEOUT,
-                    false)
-                .thenApplyAsync(view -> dueIn(view, range, limit), orCaller(threads.queries())));
+    return staged(() ->
+        hosted
+            .caughtUp(
+                hosted.of(partition),
+                index,
+                IndexQuery.by(index.name()),
+                IndexQuery.DEFAULT_TIMEOUT,
+                false)
+            .thenApplyAsync(view -> dueIn(view, range, limit), orCaller(threads.queries())));
   }
 
   private static Position positionOf(Due entry) {
@@ -239,12 +236,11 @@ public final class IndexService implements Indexes, AutoCloseable {
    */
   public CompletionStage<Void> postpone(
       int partition, IndexDefinition index, Due entry, List<Instant> until) {
-    return staged(
-        () -> {
-          PartitionIndexes indexes = hosted.of(partition);
-          return CompletableFuture.runAsync(
-              () -> move(indexes, index, entry, until), orCaller(threads.updates()));
-        });
+    return staged(() -> {
+      PartitionIndexes indexes = hosted.of(partition);
+      return CompletableFuture.runAsync(
+          () -> move(indexes, index, entry, until), orCaller(threads.updates()));
+    });
   }
 
   private static void move(

@@ -1,6 +1,7 @@
 package dev.converge.node.index.internal;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.derived.PendingChanges.Change;
 import dev.converge.node.derived.Renewal;
 import dev.converge.node.derived.Updater;
@@ -9,7 +10,6 @@ import dev.converge.replica.Partition;
 import dev.converge.replica.entity.StateReader;
 import dev.converge.replica.entity.StateReader.Reading;
 import dev.converge.replica.logging.Loggers;
-import dev.converge.entity.internal.types.Keys;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -165,9 +165,8 @@ final class IndexUpdater implements Updater {
 
   private List<Position> marked(Retry retry, int limit) throws SQLException {
     int number = file.stored(retry.index()).number();
-    return file.read(
-        connection ->
-            IndexReads.scan(connection, number, retry.markers(), IndexReads.ALL_IDS, false, limit));
+    return file.read(connection ->
+        IndexReads.scan(connection, number, retry.markers(), IndexReads.ALL_IDS, false, limit));
   }
 
   @Override

@@ -1,7 +1,6 @@
 package dev.converge.node.index.internal;
 
 import dev.converge.node.index.IndexQuery;
-
 import dev.converge.node.index.internal.IndexReads.EntityRow;
 import dev.converge.node.index.internal.KeyRange.Position;
 import dev.converge.pekko.EntityUnavailableException;
@@ -58,10 +57,8 @@ record IndexView(
     }
     BooleanSupplier isWanted = () -> System.nanoTime() - deadline < 0;
     OptionalLong count =
-        read(
-            connection ->
-                IndexReads.countWhile(
-                    connection, number(), range, prefixes, COUNT_SLICE, isWanted));
+        read(connection ->
+            IndexReads.countWhile(connection, number(), range, prefixes, COUNT_SLICE, isWanted));
     if (count.isEmpty()) {
       throw unavailable(index, "has too many entries in this range to count them in time");
     }
@@ -76,13 +73,12 @@ record IndexView(
           onRow.run();
           return totals.add(key);
         };
-    read(
-        connection -> {
-          for (KeyRange part : List.of(range, range.repeats())) {
-            IndexReads.visit(connection, number(), part, query.idPrefixes(), add);
-          }
-          return totals;
-        });
+    read(connection -> {
+      for (KeyRange part : List.of(range, range.repeats())) {
+        IndexReads.visit(connection, number(), part, query.idPrefixes(), add);
+      }
+      return totals;
+    });
     totals.addUnreadable(unreadable(query.idPrefixes()));
   }
 

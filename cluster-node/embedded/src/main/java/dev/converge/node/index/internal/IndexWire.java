@@ -1,9 +1,5 @@
 package dev.converge.node.index.internal;
 
-import dev.converge.node.index.IndexBuildingException;
-import dev.converge.node.index.IndexCount;
-import dev.converge.node.index.IndexQuery;
-
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -11,11 +7,14 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.node.index.IndexBuildingException;
+import dev.converge.node.index.IndexCount;
+import dev.converge.node.index.IndexQuery;
 import dev.converge.node.index.internal.KeyRange.Position;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
-import dev.converge.replica.remote.Region.Delivery;
 import dev.converge.replica.remote.ErrorMapping;
+import dev.converge.replica.remote.Region.Delivery;
 import dev.converge.replica.remote.Service;
 import dev.converge.replica.remote.Wire;
 import dev.converge.replica.remote.WireFailures;

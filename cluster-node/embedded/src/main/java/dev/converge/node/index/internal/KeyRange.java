@@ -6,9 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Comparator;
 
-/**
- * The entries of an index that lie strictly between two positions.
- */
+/** The entries of an index that lie strictly between two positions. */
 public record KeyRange(Position after, Position before) {
   /** Returns the range of the keys from {@code low} up to, but not including, {@code high}. */
   public static KeyRange of(byte[] low, byte[] high) {

@@ -38,11 +38,10 @@ final class RegionEntries implements CandidateEntries {
     List<CompletableFuture<List<Position>>> calls = new ArrayList<>();
     ids.stream()
         .collect(Collectors.groupingBy(layout::partitionOf))
-        .forEach(
-            (partition, its) -> {
-              EntriesRequest request = new EntriesRequest(hosts.target(), mustBeCurrent, its);
-              calls.add(hosts.call(IndexWire.ENTRIES, partition, request));
-            });
+        .forEach((partition, its) -> {
+          EntriesRequest request = new EntriesRequest(hosts.target(), mustBeCurrent, its);
+          calls.add(hosts.call(IndexWire.ENTRIES, partition, request));
+        });
     List<Position> entries = new ArrayList<>();
     calls.forEach(call -> entries.addAll(call.join()));
     return entries;

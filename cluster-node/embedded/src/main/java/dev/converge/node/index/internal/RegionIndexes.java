@@ -3,7 +3,6 @@ package dev.converge.node.index.internal;
 import dev.converge.node.index.IndexCount;
 import dev.converge.node.index.IndexGroups;
 import dev.converge.node.index.IndexPage;
-
 import dev.converge.replica.partition.PartitionLayout;
 import dev.converge.replica.remote.Region;
 import java.util.concurrent.CompletableFuture;

@@ -4,12 +4,11 @@ import dev.converge.node.index.IndexCount;
 import dev.converge.node.index.IndexGroups;
 import dev.converge.node.index.IndexPage;
 import dev.converge.node.index.IndexQuery;
-
 import dev.converge.node.index.internal.IndexWire.PageRequest;
 import dev.converge.node.index.internal.IndexWire.Target;
 import dev.converge.replica.remote.CallException;
-import dev.converge.replica.remote.Region;
 import dev.converge.replica.remote.ErrorMapping;
+import dev.converge.replica.remote.Region;
 import dev.converge.replica.remote.Service;
 import java.time.Duration;
 import java.util.List;
@@ -50,11 +49,10 @@ final class RegionSearch {
 
   CompletionStage<IndexCount> count() {
     return fromAll(IndexWire.COUNT, target())
-        .thenApply(
-            counts ->
-                new IndexCount(
-                    counts.stream().mapToLong(IndexCount::count).sum(),
-                    counts.stream().mapToLong(IndexCount::unreadable).sum()));
+        .thenApply(counts ->
+            new IndexCount(
+                counts.stream().mapToLong(IndexCount::count).sum(),
+                counts.stream().mapToLong(IndexCount::unreadable).sum()));
   }
 
   CompletionStage<IndexGroups> aggregate(int groupBy, Executor merging) {

@@ -1,10 +1,9 @@
 package dev.converge.node.index.internal;
 
-import dev.converge.node.index.IndexPage;
-import dev.converge.node.index.IndexQuery;
-
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.index.IndexPage;
 import dev.converge.node.index.IndexPage.Hit;
+import dev.converge.node.index.IndexQuery;
 import dev.converge.node.index.internal.KeyRange.Position;
 import dev.converge.node.json.Json;
 import java.util.Comparator;

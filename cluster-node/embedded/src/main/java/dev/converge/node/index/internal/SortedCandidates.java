@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The first entries that some {@link Candidates} have in a range of an index. The components of both records define a
- * message format.
+ * The first entries that some {@link Candidates} have in a range of an index. The components of
+ * both records define a message format.
  *
  * @param entries in any order; at least the first {@link Scan#limit}, if there are that many
  * @param unsorted the other candidates, whose entries must be looked up in the index itself

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param prefixes those of the ids that may match
  * @param onRow runs for each row that is read, and ends the search by throwing
  */
-public record TextReads(int index, int columns, TextQuery query, List<String> prefixes, Runnable onRow) {
+public record TextReads(
+    int index, int columns, TextQuery query, List<String> prefixes, Runnable onRow) {
   private static final int CANDIDATES_PER_MATCH = 10;
 
   /** Returns the first matches after a position, without reading the others. */
@@ -33,8 +34,7 @@ public record TextReads(int index, int columns, TextQuery query, List<String> pr
     Predicate<Position> collect =
         match -> {
           // Ties arrive in no order that other nodes share, so the last one is read completely.
-          if (found.size() >= limit
-              && TextRank.rankOf(match) != TextRank.rankOf(found.getLast())) {
+          if (found.size() >= limit && TextRank.rankOf(match) != TextRank.rankOf(found.getLast())) {
             return false;
           }
           if (after == null || Position.ORDER.compare(match, after) > 0) {

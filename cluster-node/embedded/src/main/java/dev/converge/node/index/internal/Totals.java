@@ -1,9 +1,8 @@
 package dev.converge.node.index.internal;
 
 import dev.converge.node.index.IndexGroups;
-import dev.converge.node.index.IndexQuery;
-
 import dev.converge.node.index.IndexGroups.Group;
+import dev.converge.node.index.IndexQuery;
 import dev.converge.node.index.internal.KeyRange.Position;
 import java.math.BigDecimal;
 import java.util.Arrays;

@@ -1,6 +1,4 @@
-/**
- * Builds, stores and searches the secondary indexes, on a node and in a region.
- */
+/** Builds, stores and searches the secondary indexes, on a node and in a region. */
 @NullMarked
 package dev.converge.node.index.internal;
 

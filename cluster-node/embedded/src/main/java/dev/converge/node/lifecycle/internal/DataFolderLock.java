@@ -1,8 +1,7 @@
 package dev.converge.node.lifecycle.internal;
 
-import dev.converge.node.lifecycle.StartupException;
-
 import dev.converge.entity.internal.platform.PrivateFiles;
+import dev.converge.node.lifecycle.StartupException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

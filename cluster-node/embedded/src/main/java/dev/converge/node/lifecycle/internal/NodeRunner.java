@@ -1,10 +1,9 @@
 package dev.converge.node.lifecycle.internal;
 
-import dev.converge.node.lifecycle.RunningNode;
-import dev.converge.node.lifecycle.StartupException;
-
 import com.typesafe.config.Config;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.lifecycle.RunningNode;
+import dev.converge.node.lifecycle.StartupException;
 
 /** Starts nodes. */
 @FunctionalInterface

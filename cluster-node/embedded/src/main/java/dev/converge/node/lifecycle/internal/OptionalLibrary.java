@@ -1,9 +1,8 @@
 package dev.converge.node.lifecycle.internal;
 
-import dev.converge.node.lifecycle.StartupException;
-
 import com.typesafe.config.Config;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.lifecycle.StartupException;
 import java.util.Optional;
 
 /**

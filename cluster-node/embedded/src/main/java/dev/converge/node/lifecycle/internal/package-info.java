@@ -1,6 +1,4 @@
-/**
- * Runs a node as a process: its lock, its ports and its optional libraries.
- */
+/** Runs a node as a process: its lock, its ports and its optional libraries. */
 @NullMarked
 package dev.converge.node.lifecycle.internal;
 

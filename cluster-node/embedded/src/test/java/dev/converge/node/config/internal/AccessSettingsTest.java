@@ -1,17 +1,16 @@
 package dev.converge.node.config.internal;
 
-import dev.converge.node.config.ConfigLoader;
-import dev.converge.node.config.InvalidConfigException;
-import dev.converge.node.config.LoadedConfig;
-import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.Problem;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
+import dev.converge.node.config.ConfigLoader;
+import dev.converge.node.config.InvalidConfigException;
+import dev.converge.node.config.LoadedConfig;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.Problem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,11 +1,10 @@
 package dev.converge.node.config.internal;
 
-import dev.converge.node.config.ConfigLoader;
-import dev.converge.node.config.InvalidConfigException;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.converge.node.config.ConfigLoader;
+import dev.converge.node.config.InvalidConfigException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

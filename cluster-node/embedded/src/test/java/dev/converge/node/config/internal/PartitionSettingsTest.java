@@ -1,13 +1,12 @@
 package dev.converge.node.config.internal;
 
-import dev.converge.node.config.ConfigLoader;
-import dev.converge.node.config.NodeConfig;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.config.ConfigLoader;
+import dev.converge.node.config.NodeConfig;
 import dev.converge.replica.partition.PartitionLayout;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

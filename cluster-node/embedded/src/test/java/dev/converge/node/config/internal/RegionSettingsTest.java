@@ -1,13 +1,12 @@
 package dev.converge.node.config.internal;
 
-import dev.converge.node.config.ConfigLoader;
-import dev.converge.node.config.InvalidConfigException;
-import dev.converge.node.config.LoadedConfig;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.config.ConfigLoader;
+import dev.converge.node.config.InvalidConfigException;
+import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import java.nio.file.Path;

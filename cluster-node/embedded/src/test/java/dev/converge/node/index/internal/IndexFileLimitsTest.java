@@ -1,7 +1,5 @@
 package dev.converge.node.index.internal;
 
-import dev.converge.node.index.IndexQuery;
-
 import static dev.converge.node.index.internal.Values.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,8 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.node.derived.Renewal;
 import dev.converge.entity.internal.builtin.ListType;
+import dev.converge.node.derived.Renewal;
+import dev.converge.node.index.IndexQuery;
 import dev.converge.node.index.internal.KeyRange.Position;
 import dev.converge.pekko.EntityType;
 import dev.converge.replica.entity.StateReader.Reading;
@@ -63,10 +62,8 @@ class IndexFileLimitsTest {
       throws SQLException {
     KeyRange range = IndexQuery.by("by-a").from(1).range(INDEX.paths());
     int number = file.stored(INDEX).number();
-    return file.read(
-        connection ->
-            IndexReads.countWhile(
-                connection, number, range, List.of(prefix), slice, () -> isWanted));
+    return file.read(connection ->
+        IndexReads.countWhile(connection, number, range, List.of(prefix), slice, () -> isWanted));
   }
 
   @Test

@@ -1,7 +1,5 @@
 package dev.converge.node.index.internal;
 
-import dev.converge.node.index.IndexQuery;
-
 import static dev.converge.node.index.internal.Values.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -11,6 +9,7 @@ import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.FloatNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.config.internal.IndexColumn;
+import dev.converge.node.index.IndexQuery;
 import dev.converge.node.index.internal.KeyRange.Position;
 import dev.converge.node.json.Json;
 import java.time.Instant;

@@ -1,15 +1,14 @@
 package dev.converge.node.index.internal;
 
-import dev.converge.node.index.IndexBuildingException;
-import dev.converge.node.index.IndexPage;
-import dev.converge.node.index.IndexQuery;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.entity.internal.builtin.CounterType;
+import dev.converge.node.index.IndexBuildingException;
+import dev.converge.node.index.IndexPage;
+import dev.converge.node.index.IndexQuery;
 import dev.converge.node.index.internal.IndexWire.Page;
 import dev.converge.node.index.internal.IndexWire.PageRequest;
 import dev.converge.node.index.internal.IndexWire.Target;
@@ -104,12 +103,11 @@ class RegionSearchTest {
 
     assertThatThrownBy(() -> page(QUERY, complete(1), CompletableFuture.failedFuture(missing)))
         .hasCause(missing);
-    assertThatThrownBy(
-            () ->
-                page(
-                    QUERY,
-                    complete(1),
-                    CompletableFuture.failedFuture(CallException.unanswered("no response"))))
+    assertThatThrownBy(() ->
+            page(
+                QUERY,
+                complete(1),
+                CompletableFuture.failedFuture(CallException.unanswered("no response"))))
         .hasCauseInstanceOf(EntityUnavailableException.class);
     assertThatThrownBy(() -> page(QUERY, complete(1), CompletableFuture.completedFuture(building)))
         .cause()

@@ -1,13 +1,12 @@
 package dev.converge.node.index.internal;
 
-import dev.converge.node.index.IndexFileTest;
-import dev.converge.node.index.IndexQuery;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.index.IndexFileTest;
 import dev.converge.node.index.IndexGroups.Group;
+import dev.converge.node.index.IndexQuery;
 import dev.converge.node.index.internal.KeyRange.Position;
 import dev.converge.node.json.Json;
 import java.math.BigDecimal;

@@ -1,10 +1,9 @@
 package dev.converge.node.lifecycle.internal;
 
-import dev.converge.node.lifecycle.StartupException;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.converge.node.lifecycle.StartupException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

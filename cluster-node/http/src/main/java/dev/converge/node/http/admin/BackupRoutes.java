@@ -83,10 +83,9 @@ final class BackupRoutes {
     }
     return preparer
         .prepare(isComplete, limit)
-        .thenApply(
-            prepared ->
-                HttpResponse.create()
-                    .withBody(Body.chunked(MediaTypes.OCTET_STREAM, written(prepared))));
+        .thenApply(prepared ->
+            HttpResponse.create()
+                .withBody(Body.chunked(MediaTypes.OCTET_STREAM, written(prepared))));
   }
 
   private static CompletionStage<NodeBackup.Prepared> prepareNode(
@@ -95,33 +94,30 @@ final class BackupRoutes {
     List<Partition> partitions = backup.select();
     return replicas
         .status()
-        .thenCompose(
-            status -> {
-              if (status.phase().equals("joining")
-                  || partitions.stream().anyMatch(NodeBackup::isRecovering)) {
-                throw Problem.unavailable(
-                    "this node is still joining and does not have all data yet; retry later or"
-                        + " back up another node");
-              }
-              return isComplete
-                  ? replicas.catchUp(limit).thenApply(_ -> status)
-                  : CompletableFuture.completedFuture(status);
-            })
-        .thenApply(
-            _ -> {
-              backup.requireOpen(partitions);
-              return out -> backup.write(partitions, isComplete, out);
-            });
+        .thenCompose(status -> {
+          if (status.phase().equals("joining")
+              || partitions.stream().anyMatch(NodeBackup::isRecovering)) {
+            throw Problem.unavailable(
+                "this node is still joining and does not have all data yet; retry later or"
+                    + " back up another node");
+          }
+          return isComplete
+              ? replicas.catchUp(limit).thenApply(_ -> status)
+              : CompletableFuture.completedFuture(status);
+        })
+        .thenApply(_ -> {
+          backup.requireOpen(partitions);
+          return out -> backup.write(partitions, isComplete, out);
+        });
   }
 
   private static Source<ByteString, ?> written(NodeBackup.Prepared prepared) {
     return StreamConverters.asOutputStream(WRITE_TIMEOUT)
         .addAttributes(Attributes.inputBuffer(PIECES, PIECES))
-        .mapMaterializedValue(
-            out -> {
-              Daemon.thread("backup", () -> write(prepared, out)).start();
-              return out;
-            });
+        .mapMaterializedValue(out -> {
+          Daemon.thread("backup", () -> write(prepared, out)).start();
+          return out;
+        });
   }
 
   private static void write(NodeBackup.Prepared prepared, OutputStream out) {

@@ -91,10 +91,9 @@ final class Manual {
         HtmlRenderer.builder()
             .extensions(EXTENSIONS)
             // CommonMark lowers the case of anchors in the default locale, where I may become ı.
-            .attributeProviderFactory(
-                _ ->
-                    (_, _, attributes) ->
-                        attributes.computeIfPresent("id", (_, id) -> id.replace('ı', 'i')))
+            .attributeProviderFactory(_ ->
+                (_, _, attributes) ->
+                    attributes.computeIfPresent("id", (_, id) -> id.replace('ı', 'i')))
             .build()
             .render(document);
     return new String(StaticFiles.resource("web/manual.html").orElseThrow(), UTF_8)

@@ -2,8 +2,8 @@ package dev.converge.node.http.admin;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.node.cluster.internal.ClusterRuntime;
 import dev.converge.node.cluster.Faults;
+import dev.converge.node.cluster.internal.ClusterRuntime;
 import dev.converge.node.cluster.internal.TopologyEndpoint;
 import dev.converge.node.health.Cause;
 import dev.converge.node.health.Health;
@@ -105,9 +105,8 @@ final class NodeRoutes {
     if (worker.isEmpty()) {
       return plain(handler);
     }
-    return plain(
-        call ->
-            CompletableFuture.completedFuture(call).thenComposeAsync(handler::handle, blocking));
+    return plain(call ->
+        CompletableFuture.completedFuture(call).thenComposeAsync(handler::handle, blocking));
   }
 
   private CompletionStage<HttpResponse> index(Router router) {

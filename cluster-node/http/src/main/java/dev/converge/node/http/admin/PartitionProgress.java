@@ -51,20 +51,18 @@ final class PartitionProgress {
               .thenApply(_ -> true)
               .toCompletableFuture()
               .orTimeout(limit.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS)
-              .exceptionally(
-                  error -> {
-                    failed(number, error);
-                    return false;
-                  }));
+              .exceptionally(error -> {
+                failed(number, error);
+                return false;
+              }));
     }
     return CompletableFuture.allOf(running.toArray(new CompletableFuture<?>[0]))
-        .thenRun(
-            () -> {
-              Optional<Problem> problem = problem();
-              if (problem.isPresent()) {
-                throw problem.get();
-              }
-            });
+        .thenRun(() -> {
+          Optional<Problem> problem = problem();
+          if (problem.isPresent()) {
+            throw problem.get();
+          }
+        });
   }
 
   synchronized void failed(int partition, Throwable error) {
@@ -80,11 +78,10 @@ final class PartitionProgress {
       return Optional.empty();
     }
     PartitionRemarks causes = new PartitionRemarks(count, nodes);
-    failures.forEach(
-        (number, error) ->
-            causes.add(
-                new PartitionId(number, count),
-                Objects.requireNonNullElse(error.getMessage(), "there was no response in time")));
+    failures.forEach((number, error) ->
+        causes.add(
+            new PartitionId(number, count),
+            Objects.requireNonNullElse(error.getMessage(), "there was no response in time")));
     String detail =
         (action + " succeeded in " + (count - failures.size()) + " of " + count + " partitions; ")
             + String.join("; ", causes.lines())

@@ -62,12 +62,11 @@ final class PartitionedReplicas implements ReplicaHost {
   public CompletionStage<Void> restored() {
     return report()
         .thenApply(Report::toRejoin)
-        .thenCompose(
-            wanted ->
-                inEach(
-                    "the request to rejoin",
-                    REJOIN_LIMIT,
-                    it -> wanted.test(it.id().number()) ? rejoin(it) : CompletableFuture.allOf()))
+        .thenCompose(wanted ->
+            inEach(
+                "the request to rejoin",
+                REJOIN_LIMIT,
+                it -> wanted.test(it.id().number()) ? rejoin(it) : CompletableFuture.allOf()))
         .thenRun(givenUp::clear);
   }
 

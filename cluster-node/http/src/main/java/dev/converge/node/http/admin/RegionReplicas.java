@@ -64,10 +64,8 @@ final class RegionReplicas implements ReplicaHost {
   @Override
   public CompletionStage<Void> retire(Collection<String> nodes, boolean force, Duration limit) {
     return requireKnown(nodes)
-        .thenCompose(
-            _ ->
-                inEach(
-                    "the retirement", limit, number -> calls.retire(number, nodes, force, limit)));
+        .thenCompose(_ ->
+            inEach("the retirement", limit, number -> calls.retire(number, nodes, force, limit)));
   }
 
   /** Fails if partitions respond and none of them knows a name, so that a typo retires nothing. */
@@ -76,44 +74,40 @@ final class RegionReplicas implements ReplicaHost {
     Set<Integer> responded = ConcurrentHashMap.newKeySet();
     CompletableFuture<?>[] all =
         IntStream.range(0, count)
-            .mapToObj(
-                number ->
-                    calls
-                        .known(number, nodes)
-                        .thenAccept(
-                            names -> {
-                              known.addAll(names);
-                              responded.add(number);
-                            })
-                        .toCompletableFuture())
+            .mapToObj(number ->
+                calls
+                    .known(number, nodes)
+                    .thenAccept(names -> {
+                      known.addAll(names);
+                      responded.add(number);
+                    })
+                    .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
     // The retirement itself reports the partitions that do not respond.
     return CompletableFuture.allOf(all)
         .handle((_, _) -> !responded.isEmpty())
-        .thenAccept(
-            hasResponse -> {
-              for (String node : nodes) {
-                if (hasResponse && !known.contains(node)) {
-                  throw Problem.notFound(
-                      "region '"
-                          + node
-                          + "' not found in the replica sets; name a region, not a worker. To"
-                          + " remove a worker, stop it");
-                }
-              }
-            });
+        .thenAccept(hasResponse -> {
+          for (String node : nodes) {
+            if (hasResponse && !known.contains(node)) {
+              throw Problem.notFound(
+                  "region '"
+                      + node
+                      + "' not found in the replica sets; name a region, not a worker. To"
+                      + " remove a worker, stop it");
+            }
+          }
+        });
   }
 
   @Override
   public CompletionStage<Void> restored() {
     return report()
         .thenApply(Report::toRejoin)
-        .thenCompose(
-            wanted ->
-                inEach(
-                    "the request to rejoin",
-                    REJOIN_LIMIT,
-                    number -> wanted.test(number) ? rejoin(number) : CompletableFuture.allOf()))
+        .thenCompose(wanted ->
+            inEach(
+                "the request to rejoin",
+                REJOIN_LIMIT,
+                number -> wanted.test(number) ? rejoin(number) : CompletableFuture.allOf()))
         .thenRun(givenUp::clear);
   }
 

@@ -58,14 +58,13 @@ public final class RegionRoutes {
     view.partitions().forEach(it -> addPartition(partitions.addObject(), it, showsDetails));
     ArrayNode regions = json.putArray("regions");
     view.regions()
-        .forEach(
-            (name, link) ->
-                regions
-                    .addObject()
-                    .put("region", name)
-                    .put("reachable", link.linked() > 0)
-                    .put("linkedPartitions", Math.min(link.linked(), view.partitions().size()))
-                    .put("rowsBehind", link.rowsBehind()));
+        .forEach((name, link) ->
+            regions
+                .addObject()
+                .put("region", name)
+                .put("reachable", link.linked() > 0)
+                .put("linkedPartitions", Math.min(link.linked(), view.partitions().size()))
+                .put("rowsBehind", link.rowsBehind()));
     return json;
   }
 
@@ -100,12 +99,11 @@ public final class RegionRoutes {
     }
     placement
         .progress()
-        .ifPresent(
-            it ->
-                json.put("phase", it.phase())
-                    .put("rows", it.rows())
-                    .put("finalTime", it.finalTime())
-                    .put("finalityLagMillis", it.finalityLagMillis()));
+        .ifPresent(it ->
+            json.put("phase", it.phase())
+                .put("rows", it.rows())
+                .put("finalTime", it.finalTime())
+                .put("finalityLagMillis", it.finalityLagMillis()));
   }
 
   /** Adds the workers' part to a response of {@code /v1/status} that covers the region. */

@@ -78,13 +78,12 @@ final class RelayRoutes {
       String pattern = original.pattern().replaceFirst("^/v1", PREFIX);
       if (pattern.startsWith(PREFIX)) {
         ApiSpec.operation(original.method(), pattern)
-            .ifPresent(
-                relayed ->
-                    router.add(
-                        original.method(),
-                        pattern,
-                        original.access(),
-                        call -> relay(call, original, relayed)));
+            .ifPresent(relayed ->
+                router.add(
+                    original.method(),
+                    pattern,
+                    original.access(),
+                    call -> relay(call, original, relayed)));
       }
     }
   }
@@ -116,10 +115,9 @@ final class RelayRoutes {
         .ifPresent(it -> request.header("Authorization", "Bearer " + it));
     return HttpCalls.send(http.get().client(), request.build(), BodyHandlers.ofPublisher())
         .thenCompose(this::read)
-        .exceptionally(
-            error -> {
-              throw failure(peer, original, error);
-            })
+        .exceptionally(error -> {
+          throw failure(peer, original, error);
+        })
         .thenApply(response -> explained(call, peer, response));
   }
 
@@ -139,13 +137,12 @@ final class RelayRoutes {
   private Peer peer(String name) {
     return peers
         .apply(name)
-        .orElseThrow(
-            () ->
-                Problem.notFound(
-                    config.name()
-                        + " has no address for node '"
-                        + name
-                        + "'; add it to converge.peers"));
+        .orElseThrow(() ->
+            Problem.notFound(
+                config.name()
+                    + " has no address for node '"
+                    + name
+                    + "'; add it to converge.peers"));
   }
 
   private static String target(Call call, Router.Route original) {

@@ -59,10 +59,9 @@ final class ReplicaRoutes {
   private CompletionStage<HttpResponse> view() {
     return replicas
         .report()
-        .thenApply(
-            report ->
-                Responses.json(
-                    PartitionJson.addTo(shown(report.status(), names), report.partitions())));
+        .thenApply(report ->
+            Responses.json(
+                PartitionJson.addTo(shown(report.status(), names), report.partitions())));
   }
 
   /** Registers the address of a node that is not configured here, so that it can join. */
@@ -99,11 +98,8 @@ final class ReplicaRoutes {
     }
     return replicas
         .status()
-        .thenCompose(
-            status ->
-                replicas
-                    .retire(members(status, wanted), force, limit)
-                    .thenCompose(_ -> view()));
+        .thenCompose(status ->
+            replicas.retire(members(status, wanted), force, limit).thenCompose(_ -> view()));
   }
 
   /** Returns the ids of the members with these display names or configured names. */
@@ -151,16 +147,15 @@ final class ReplicaRoutes {
     }
     return replicas
         .restored()
-        .thenApply(
-            _ ->
-                Responses.json(
-                        Json.object()
-                            .put(
-                                "detail",
-                                "the local data is now treated as an outdated backup: this node rejoins as"
-                                    + " a new incarnation and fetches all data from its peers; GET /v1/replicas"
-                                    + " shows the progress"))
-                    .withStatus(202));
+        .thenApply(_ ->
+            Responses.json(
+                    Json.object()
+                        .put(
+                            "detail",
+                            "the local data is now treated as an outdated backup: this node rejoins as"
+                                + " a new incarnation and fetches all data from its peers; GET /v1/replicas"
+                                + " shows the progress"))
+                .withStatus(202));
   }
 
   static ObjectNode shown(ReplicasStatus status, ReplicaNames names) {

@@ -65,13 +65,12 @@ final class StatusRoutes {
           call.onlyQuery();
           return states
               .get()
-              .thenApply(
-                  state -> {
-                    ObjectNode status = shown(state, call.who().scopes());
-                    status.set("alarms", alarms.of(state, call.who().scopes(), names::display));
-                    amend.accept(status);
-                    return Responses.json(status);
-                  });
+              .thenApply(state -> {
+                ObjectNode status = shown(state, call.who().scopes());
+                status.set("alarms", alarms.of(state, call.who().scopes(), names::display));
+                amend.accept(status);
+                return Responses.json(status);
+              });
         });
   }
 

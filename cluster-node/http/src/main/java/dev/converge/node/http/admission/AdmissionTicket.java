@@ -168,14 +168,13 @@ public final class AdmissionTicket {
         };
     return call.share()
         .serve(caller().route(), call, size, kind == Kind.FINAL_WRITE, handling)
-        .exceptionallyCompose(
-            error -> {
-              if (Failures.cause(error) instanceof CallerScheduler.NoTurnException) {
-                limits.metrics.overloaded("caller");
-                throw Problem.of(error);
-              }
-              return CompletableFuture.failedFuture(error);
-            });
+        .exceptionallyCompose(error -> {
+          if (Failures.cause(error) instanceof CallerScheduler.NoTurnException) {
+            limits.metrics.overloaded("caller");
+            throw Problem.of(error);
+          }
+          return CompletableFuture.failedFuture(error);
+        });
   }
 
   private void handled() {

@@ -115,33 +115,31 @@ public final class Connections {
           streamCount.accept(more);
           used(caller, more);
         };
-    return HttpResponse.webSocket(
-        socket -> {
-          Runnable move =
-              () -> {
-                socket.send(() -> WebSocket.Message.of(true, closing));
-                socket.close(
-                    hasCodes ? WebSocket.GOING_AWAY : WebSocket.NORMAL, "the node is stopping");
-              };
-          count.accept(1);
-          Runnable unwatch =
-              watch.watch(
-                  call.request(),
-                  call.who(),
-                  why -> socket.close(hasCodes ? WebSocket.POLICY : WebSocket.NORMAL, why));
-          if (!openStreams.add(move)) {
-            move.run();
-          }
-          socket
-              .closed()
-              .thenRun(
-                  () -> {
-                    openStreams.remove(move);
-                    unwatch.run();
-                    count.accept(-1);
-                  });
-          return opened.apply(socket);
-        });
+    return HttpResponse.webSocket(socket -> {
+      Runnable move =
+          () -> {
+            socket.send(() -> WebSocket.Message.of(true, closing));
+            socket.close(
+                hasCodes ? WebSocket.GOING_AWAY : WebSocket.NORMAL, "the node is stopping");
+          };
+      count.accept(1);
+      Runnable unwatch =
+          watch.watch(
+              call.request(),
+              call.who(),
+              why -> socket.close(hasCodes ? WebSocket.POLICY : WebSocket.NORMAL, why));
+      if (!openStreams.add(move)) {
+        move.run();
+      }
+      socket
+          .closed()
+          .thenRun(() -> {
+            openStreams.remove(move);
+            unwatch.run();
+            count.accept(-1);
+          });
+      return opened.apply(socket);
+    });
   }
 
   int maxRequests() {
@@ -361,11 +359,10 @@ public final class Connections {
   }
 
   private static <I, O> Flow<I, O, NotUsed> counted(Flow<I, O, NotUsed> flow, IntConsumer more) {
-    return flow.watchTermination(
-        (none, ended) -> {
-          more.accept(1);
-          StreamEnd.then(ended, () -> more.accept(-1));
-          return none;
-        });
+    return flow.watchTermination((none, ended) -> {
+      more.accept(1);
+      StreamEnd.then(ended, () -> more.accept(-1));
+      return none;
+    });
   }
 }

@@ -183,18 +183,17 @@ public final class AccessGuard {
       return CompletableFuture.completedFuture(NODE);
     }
     return who(request)
-        .handle(
-            (who, error) -> {
-              if (error != null) {
-                throw token(request).isPresent() ? invalidToken(request, error) : Problem.of(error);
-              }
-              known.accept(who);
-              check(who, route);
-              UserRoutes.check(who, route);
-              checkScopes(who, match);
-              rates.count(request, who);
-              return who;
-            });
+        .handle((who, error) -> {
+          if (error != null) {
+            throw token(request).isPresent() ? invalidToken(request, error) : Problem.of(error);
+          }
+          known.accept(who);
+          check(who, route);
+          UserRoutes.check(who, route);
+          checkScopes(who, match);
+          rates.count(request, who);
+          return who;
+        });
   }
 
   /** Returns the types that public links can show. Without any, a node has no such routes. */
@@ -243,13 +242,12 @@ public final class AccessGuard {
       throw Problem.badRequest("cannot sign in: token authentication is not enabled on this node");
     }
     return principalOf(credentials.get(), token)
-        .handle(
-            (who, error) -> {
-              if (error != null) {
-                throw invalidToken(request, error);
-              }
-              return who;
-            });
+        .handle((who, error) -> {
+          if (error != null) {
+            throw invalidToken(request, error);
+          }
+          return who;
+        });
   }
 
   private static CompletionStage<Principal> principalOf(Credentials known, String token) {
@@ -277,15 +275,14 @@ public final class AccessGuard {
         .access()
         .role()
         .filter(role -> !who.role().includes(role))
-        .ifPresent(
-            role -> {
-              String what = route.method() + " " + route.pattern() + " requires the role " + role;
-              throw who.isAnybody()
-                  ? unknown("anonymous callers have the role " + who.role() + "; " + what, "")
-                  : new Problem(
-                      ProblemType.FORBIDDEN,
-                      "'" + who.name() + "' has the role " + who.role() + "; " + what);
-            });
+        .ifPresent(role -> {
+          String what = route.method() + " " + route.pattern() + " requires the role " + role;
+          throw who.isAnybody()
+              ? unknown("anonymous callers have the role " + who.role() + "; " + what, "")
+              : new Problem(
+                  ProblemType.FORBIDDEN,
+                  "'" + who.name() + "' has the role " + who.role() + "; " + what);
+        });
   }
 
   /**
@@ -382,33 +379,28 @@ public final class AccessGuard {
   private static CompletionStage<Principal> found(
       CompletionStage<Optional<Principal>> lookup, Supplier<CompletionStage<Principal>> ifNot) {
     return lookup
-        .exceptionally(
-            error -> {
-              Throwable cause = Failures.cause(error);
-              throw cause instanceof RefusedException refusal
-                  ? refused(refusal)
-                  : Problem.of(cause);
-            })
-        .thenCompose(
-            who ->
-                who.<CompletionStage<Principal>>map(CompletableFuture::completedFuture)
-                    .orElseGet(ifNot));
+        .exceptionally(error -> {
+          Throwable cause = Failures.cause(error);
+          throw cause instanceof RefusedException refusal ? refused(refusal) : Problem.of(cause);
+        })
+        .thenCompose(who ->
+            who.<CompletionStage<Principal>>map(CompletableFuture::completedFuture)
+                .orElseGet(ifNot));
   }
 
   private CompletionStage<Principal> nobody() {
     return anybody
         .<CompletionStage<Principal>>map(it -> it)
-        .orElseGet(
-            () ->
-                CompletableFuture.failedFuture(
-                    unknown(
-                        credentials.isPresent()
-                            ? "authentication required: send 'authorization: Bearer TOKEN'; create a"
-                                + " token with ./converge token create"
-                            : "authentication required, but this node has no tokens; run ./converge"
-                                + " token create and set converge.security.tokens-file, or on"
-                                + " loopback set converge.security.without-token = operate",
-                        "")));
+        .orElseGet(() ->
+            CompletableFuture.failedFuture(
+                unknown(
+                    credentials.isPresent()
+                        ? "authentication required: send 'authorization: Bearer TOKEN'; create a"
+                            + " token with ./converge token create"
+                        : "authentication required, but this node has no tokens; run ./converge"
+                            + " token create and set converge.security.tokens-file, or on"
+                            + " loopback set converge.security.without-token = operate",
+                    "")));
   }
 
   private static Problem refused(RefusedException refusal) {

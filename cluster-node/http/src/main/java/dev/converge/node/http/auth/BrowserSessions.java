@@ -76,10 +76,8 @@ public final class BrowserSessions {
     RegionBrowserSessions region = others;
     return value(request)
         .map(BrowserSessions::hashed)
-        .flatMap(
-            id ->
-                find(id, Instant.now())
-                    .or(() -> region == null ? Optional.empty() : region.token(id)));
+        .flatMap(id ->
+            find(id, Instant.now()).or(() -> region == null ? Optional.empty() : region.token(id)));
   }
 
   private synchronized Optional<String> find(ByteBuffer id, Instant now) {

@@ -1,7 +1,7 @@
 package dev.converge.node.http.auth;
 
-import dev.converge.node.config.internal.HttpAccess;
 import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.config.internal.HttpAccess;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.message.HttpHeader;
@@ -102,11 +102,10 @@ public final class OriginGuard {
     HttpResponse varying = response.addHeader(new HttpHeader("Vary", "Origin"));
     return origin(request)
         .filter(origins::contains)
-        .map(
-            origin ->
-                varying
-                    .addHeader(new HttpHeader("Access-Control-Allow-Origin", origin))
-                    .addHeaders(SHARED))
+        .map(origin ->
+            varying
+                .addHeader(new HttpHeader("Access-Control-Allow-Origin", origin))
+                .addHeaders(SHARED))
         .orElse(varying);
   }
 
@@ -128,10 +127,9 @@ public final class OriginGuard {
     return authority > 2
         && List.of("Host", "X-Forwarded-Host").stream()
             .flatMap(name -> header(request, name).stream())
-            .anyMatch(
-                host ->
-                    withPort(host.toLowerCase(Locale.ROOT), port)
-                        .equals(withPort(origin.substring(authority), port)));
+            .anyMatch(host ->
+                withPort(host.toLowerCase(Locale.ROOT), port)
+                    .equals(withPort(origin.substring(authority), port)));
   }
 
   private static String withPort(String host, String port) {

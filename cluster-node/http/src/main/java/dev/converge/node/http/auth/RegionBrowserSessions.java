@@ -3,9 +3,9 @@ package dev.converge.node.http.auth;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.node.http.Problem;
+import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.Region;
 import dev.converge.replica.remote.Region.Delivery;
-import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.Service;
 import dev.converge.replica.remote.Wire;
 import java.nio.ByteBuffer;
@@ -93,12 +93,11 @@ final class RegionBrowserSessions {
     }
     return service
         .callWorker(region, worker.get(), hash)
-        .exceptionally(
-            _ -> {
-              throw Problem.unavailable(
-                  "worker %s, which keeps this browser's session, does not respond; retry, or sign in again"
-                      .formatted(worker.get()));
-            });
+        .exceptionally(_ -> {
+          throw Problem.unavailable(
+              "worker %s, which keeps this browser's session, does not respond; retry, or sign in again"
+                  .formatted(worker.get()));
+        });
   }
 
   private synchronized void keep(ByteBuffer hash, String token) {

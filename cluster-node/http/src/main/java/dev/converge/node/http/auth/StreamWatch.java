@@ -87,11 +87,10 @@ public final class StreamWatch {
       return flow;
     }
     return flow.viaMat(KillSwitches.<O>single(), Keep.right())
-        .watchTermination(
-            (end, ended) -> {
-              StreamEnd.then(ended, watch(request, who, _ -> end.shutdown()));
-              return NotUsed.getInstance();
-            });
+        .watchTermination((end, ended) -> {
+          StreamEnd.then(ended, watch(request, who, _ -> end.shutdown()));
+          return NotUsed.getInstance();
+        });
   }
 
   private void checkAll() {
@@ -102,16 +101,15 @@ public final class StreamWatch {
       }
       access
           .who(watched.request)
-          .whenComplete(
-              (who, error) -> {
-                if (error == null && !who.equals(watched.who)) {
-                  watched.end.accept("the token's permissions have changed; reconnect");
-                } else if (error != null
-                    && Failures.cause(error) instanceof Problem problem
-                    && problem.is(ProblemType.UNAUTHORIZED)) {
-                  watched.end.accept(String.valueOf(problem.getMessage()));
-                }
-              });
+          .whenComplete((who, error) -> {
+            if (error == null && !who.equals(watched.who)) {
+              watched.end.accept("the token's permissions have changed; reconnect");
+            } else if (error != null
+                && Failures.cause(error) instanceof Problem problem
+                && problem.is(ProblemType.UNAUTHORIZED)) {
+              watched.end.accept(String.valueOf(problem.getMessage()));
+            }
+          });
     }
   }
 }

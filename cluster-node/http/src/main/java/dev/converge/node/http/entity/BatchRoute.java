@@ -128,17 +128,15 @@ final class BatchRoute {
       EntityAnswer<S> answer = (EntityAnswer<S>) untyped;
       return guarded
           .ofPart(call, type.type(), answer, execution.options())
-          .handle(
-              (result, error) -> {
-                if (error == null) {
-                  return done(result, budget, null);
-                }
-                // For a user under access rules, the failure has what that user may see.
-                EntityAnswer<S> shown =
-                    Objects.requireNonNullElse(EntityWrites.late(error), answer);
-                String why = String.valueOf(Failures.cause(error).getMessage());
-                return done(new Result<>(shown, null), budget, why);
-              });
+          .handle((result, error) -> {
+            if (error == null) {
+              return done(result, budget, null);
+            }
+            // For a user under access rules, the failure has what that user may see.
+            EntityAnswer<S> shown = Objects.requireNonNullElse(EntityWrites.late(error), answer);
+            String why = String.valueOf(Failures.cause(error).getMessage());
+            return done(new Result<>(shown, null), budget, why);
+          });
     }
 
     private Done done(Result<S> result, PageBudget budget, @Nullable String late) {
@@ -152,10 +150,9 @@ final class BatchRoute {
           RuleCheck.applies(call)
               ? guarded.failure(call, type.type(), id, cause)
               : CompletableFuture.failedFuture(cause);
-      return shown.handle(
-          (_, error) -> {
-            throw ofPart(index, type.type().name() + "/" + id, Problem.ofCommand(error));
-          });
+      return shown.handle((_, error) -> {
+        throw ofPart(index, type.type().name() + "/" + id, Problem.ofCommand(error));
+      });
     }
   }
 
@@ -197,20 +194,17 @@ final class BatchRoute {
     return (RuleCheck.applies(call)
             ? rules.user(call).thenCompose(Context.current().wrapFunction(asUser))
             : asUser.apply(null))
-        .exceptionallyCompose(
-            error ->
-                Failures.cause(error) instanceof BatchRefusedException refused
-                    ? parts.get(refused.part()).refused(refused.part(), refused.getCause())
-                    : CompletableFuture.failedFuture(error))
-        .thenCompose(
-            outcome ->
-                Failures.attempt(() -> respond(call, parts, outcome))
-                    .exceptionally(
-                        error -> {
-                          boolean isStored =
-                              outcome.answers().stream().anyMatch(it -> !it.written().isEmpty());
-                          throw EntityWrites.afterwards(isStored, error);
-                        }));
+        .exceptionallyCompose(error ->
+            Failures.cause(error) instanceof BatchRefusedException refused
+                ? parts.get(refused.part()).refused(refused.part(), refused.getCause())
+                : CompletableFuture.failedFuture(error))
+        .thenCompose(outcome ->
+            Failures.attempt(() -> respond(call, parts, outcome))
+                .exceptionally(error -> {
+                  boolean isStored =
+                      outcome.answers().stream().anyMatch(it -> !it.written().isEmpty());
+                  throw EntityWrites.afterwards(isStored, error);
+                }));
   }
 
   private List<Part<?, ?, ?>> parse(Call call) {

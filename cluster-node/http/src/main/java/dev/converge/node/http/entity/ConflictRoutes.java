@@ -125,12 +125,10 @@ public final class ConflictRoutes {
   private CompletionStage<HttpResponse> page(Call call, List<EntityKey> page, int limit) {
     ObjectNode body = Json.object();
     return fill(call, body.putArray("conflicts"), page, 0, new PageBudget())
-        .thenApply(
-            count -> {
-              boolean isLast = count == page.size() && count < limit;
-              return Responses.json(
-                  body.put("next", isLast ? null : page.get(count - 1).toString()));
-            });
+        .thenApply(count -> {
+          boolean isLast = count == page.size() && count < limit;
+          return Responses.json(body.put("next", isLast ? null : page.get(count - 1).toString()));
+        });
   }
 
   /** Adds the conflicts of entities until the budget is spent; returns the number of entities. */
@@ -144,11 +142,10 @@ public final class ConflictRoutes {
             .map(key -> listed(call, key).toCompletableFuture())
             .toList();
     return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-        .thenCompose(
-            _ -> {
-              asked.forEach(each -> conflicts.addAll(budget.spend(each.join())));
-              return fill(call, conflicts, keys, from + asked.size(), budget);
-            });
+        .thenCompose(_ -> {
+          asked.forEach(each -> conflicts.addAll(budget.spend(each.join())));
+          return fill(call, conflicts, keys, from + asked.size(), budget);
+        });
   }
 
   /** Returns no conflicts if the caller has lost access since the page was selected. */
@@ -157,20 +154,18 @@ public final class ConflictRoutes {
     // A damaged entity has an alarm of its own, and must not hide the conflicts of the others.
     CompletionStage<ArrayNode> conflicts =
         of(type, key.id())
-            .exceptionallyCompose(
-                error ->
-                    Failures.cause(error) instanceof FoldException
-                        ? CompletableFuture.completedFuture(Json.array())
-                        : CompletableFuture.failedFuture(error));
+            .exceptionallyCompose(error ->
+                Failures.cause(error) instanceof FoldException
+                    ? CompletableFuture.completedFuture(Json.array())
+                    : CompletableFuture.failedFuture(error));
     if (!RuleCheck.applies(call)) {
       return conflicts;
     }
-    return conflicts.thenCompose(
-        open ->
-            rules
-                .readers()
-                .mayRead(call.who(), type.type(), key.id())
-                .thenApply(isReader -> isReader ? open : Json.array()));
+    return conflicts.thenCompose(open ->
+        rules
+            .readers()
+            .mayRead(call.who(), type.type(), key.id())
+            .thenApply(isReader -> isReader ? open : Json.array()));
   }
 
   private CompletionStage<HttpResponse> ofEntity(Call call) {
@@ -186,21 +181,18 @@ public final class ConflictRoutes {
     return entities
         .get(type.type(), id)
         .conflicts()
-        .thenApply(
-            open -> {
-              ArrayNode shown = Json.array();
-              open.forEach(conflict -> shown.add(json.conflict(type, conflict)));
-              return shown;
-            })
-        .exceptionallyCompose(
-            error ->
-                entities
-                    .isErasedAsync(type.type(), id)
-                    .thenCompose(
-                        isErased ->
-                            isErased
-                                ? CompletableFuture.completedFuture(Json.array())
-                                : CompletableFuture.failedFuture(error)));
+        .thenApply(open -> {
+          ArrayNode shown = Json.array();
+          open.forEach(conflict -> shown.add(json.conflict(type, conflict)));
+          return shown;
+        })
+        .exceptionallyCompose(error ->
+            entities
+                .isErasedAsync(type.type(), id)
+                .thenCompose(isErased ->
+                    isErased
+                        ? CompletableFuture.completedFuture(Json.array())
+                        : CompletableFuture.failedFuture(error)));
   }
 
   private CompletionStage<HttpResponse> decide(Call call) {
@@ -258,10 +250,9 @@ public final class ConflictRoutes {
     // Otherwise the nonexistent side is refused.
     return ref.decide(
             id.dot(), new Choice.Side<>(Dot.of(id.dot().replica(), Long.MAX_VALUE)), options)
-        .exceptionally(
-            error -> {
-              Problem problem = Problem.of(error);
-              throw problem.is(ProblemType.REFUSED) ? settled : problem;
-            });
+        .exceptionally(error -> {
+          Problem problem = Problem.of(error);
+          throw problem.is(ProblemType.REFUSED) ? settled : problem;
+        });
   }
 }

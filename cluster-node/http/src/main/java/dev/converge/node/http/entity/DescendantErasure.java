@@ -2,6 +2,7 @@ package dev.converge.node.http.entity;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.access.Families;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.rules.Readers;
@@ -19,7 +20,6 @@ import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.WriteLevel;
 import dev.converge.replica.partition.PartitionLayout;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -112,17 +112,16 @@ final class DescendantErasure {
    */
   static CompletionStage<Void> catchUp(EntityRef<?, ?, ?> root, RunOptions options) {
     return root.get(ReadLevel.majority(), options.limit())
-        .handle(
-            (_, error) -> {
-              // The entity itself is read last, and its state does not matter.
-              Throwable cause = error == null ? null : Failures.cause(error);
-              if (cause == null
-                  || cause instanceof EntityErasedException
-                  || Readers.concernsOneEntity(cause)) {
-                return null;
-              }
-              throw new CompletionException(cause);
-            });
+        .handle((_, error) -> {
+          // The entity itself is read last, and its state does not matter.
+          Throwable cause = error == null ? null : Failures.cause(error);
+          if (cause == null
+              || cause instanceof EntityErasedException
+              || Readers.concernsOneEntity(cause)) {
+            return null;
+          }
+          throw new CompletionException(cause);
+        });
   }
 
   /** Returns how many it has erased, which ones have failed, and whether it has stopped early. */

@@ -1,5 +1,6 @@
 package dev.converge.node.http.entity;
 
+import dev.converge.node.history.ConflictFormat;
 import dev.converge.node.http.HostedAt;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Router;
@@ -7,7 +8,6 @@ import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.http.server.RouteContext;
 import dev.converge.node.http.server.RouteGroup;
 import dev.converge.node.index.internal.IndexService;
-import dev.converge.node.history.ConflictFormat;
 import dev.converge.pekko.Entities;
 import dev.converge.replica.Partitions;
 import dev.converge.replica.entity.ChangeReceiver;

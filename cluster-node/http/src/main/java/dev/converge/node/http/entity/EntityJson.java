@@ -145,17 +145,15 @@ public final class EntityJson {
     node.set("dependencies", version(event.context().vector()));
     event
         .context()
-        .forEachRun(
-            (replica, first, last) -> {
-              if (first
-                  > 1) { // Beyond a gap, as with a device that saw its own writes and no others.
-                node.withArrayProperty("alsoSeen")
-                    .addObject()
-                    .put("replica", name(replica))
-                    .put("first", first)
-                    .put("last", last);
-              }
-            });
+        .forEachRun((replica, first, last) -> {
+          if (first > 1) { // Beyond a gap, as with a device that saw its own writes and no others.
+            node.withArrayProperty("alsoSeen")
+                .addObject()
+                .put("replica", name(replica))
+                .put("first", first)
+                .put("last", last);
+          }
+        });
     node.set("event", type.event(event.payload()));
     node.put("decision", decisionName(decision));
     node.put("reason", decision.explanation().orElse(null));

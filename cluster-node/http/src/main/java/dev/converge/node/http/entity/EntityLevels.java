@@ -160,14 +160,13 @@ final class EntityLevels {
 
   private static SessionToken requiredSession(Call call) {
     return session(call)
-        .orElseThrow(
-            () ->
-                Problem.badRequest(
-                    "'"
-                        + ReadParameter.name(call)
-                        + "=session' requires the request header '"
-                        + Responses.CONTEXT_HEADER
-                        + "' with the value from an earlier response"));
+        .orElseThrow(() ->
+            Problem.badRequest(
+                "'"
+                    + ReadParameter.name(call)
+                    + "=session' requires the request header '"
+                    + Responses.CONTEXT_HEADER
+                    + "' with the value from an earlier response"));
   }
 
   static @Nullable Duration limit(Call call) {

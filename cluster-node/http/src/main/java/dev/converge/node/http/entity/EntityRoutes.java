@@ -120,14 +120,13 @@ public final class EntityRoutes {
             "/v1/entities/{type}",
             Access.WRITE,
             call -> writes.batch(call, types.of(call), batches));
-    export.ifPresent(
-        to ->
-            router.add(
-                "GET",
-                "/v1/entities/{type}/{id}/export",
-                Access.OPERATE,
-                host,
-                call -> export(call, types.of(call), to)));
+    export.ifPresent(to ->
+        router.add(
+            "GET",
+            "/v1/entities/{type}/{id}/export",
+            Access.OPERATE,
+            host,
+            call -> export(call, types.of(call), to)));
   }
 
   /** Clients merge their tokens at a counter, also if this node serves no type of that name. */
@@ -151,9 +150,8 @@ public final class EntityRoutes {
     CompletionStage<HttpResponse> response =
         rules
             .state(call, type.type(), ref.id(), read(call, type, ref, level))
-            .thenApply(
-                answer ->
-                    Responses.seen(call, shown(type, answer), answer.token(), entities::shorten));
+            .thenApply(answer ->
+                Responses.seen(call, shown(type, answer), answer.token(), entities::shorten));
     // Neither a closed partition nor a custom type of that name may stop a session.
     return isMerge ? response.exceptionallyCompose(_ -> merged(call)) : response;
   }
@@ -205,8 +203,7 @@ public final class EntityRoutes {
               () -> requireHistory(user, type.type().name(), ref.id());
           return check
               .get()
-              .thenCompose(
-                  _ -> RuleCheck.checked(historyPage(type, ref, from, limit), check));
+              .thenCompose(_ -> RuleCheck.checked(historyPage(type, ref, from, limit), check));
         };
     return rules.reading(call, type.type(), ref.id(), () -> rules.withGroups(call, read));
   }
@@ -216,15 +213,14 @@ public final class EntityRoutes {
     return rules
         .rules()
         .mayReadHistory(type, id, user, entities)
-        .thenAccept(
-            isAllowed -> {
-              if (!isAllowed) {
-                throw new Problem(
-                    ProblemType.FORBIDDEN,
-                    "the access rule 'history' does not let you read the history of %s '%s'"
-                        .formatted(type, id));
-              }
-            });
+        .thenAccept(isAllowed -> {
+          if (!isAllowed) {
+            throw new Problem(
+                ProblemType.FORBIDDEN,
+                "the access rule 'history' does not let you read the history of %s '%s'"
+                    .formatted(type, id));
+          }
+        });
   }
 
   private <C, E, S> CompletionStage<HttpResponse> historyPage(
@@ -236,13 +232,10 @@ public final class EntityRoutes {
           .thenApply(page -> Responses.json(json.history(type, page)));
     }
     return ref.history(from, limit, PAGE_BYTES)
-        .thenCompose(
-            page ->
-                (from == 0 ? CompletableFuture.completedFuture(page) : ref.history(0, 1))
-                    .thenApply(
-                        first ->
-                            Responses.json(
-                                json.history(type, page).put("truncatedBefore", first.from()))));
+        .thenCompose(page ->
+            (from == 0 ? CompletableFuture.completedFuture(page) : ref.history(0, 1))
+                .thenApply(first ->
+                    Responses.json(json.history(type, page).put("truncatedBefore", first.from()))));
   }
 
   /**
@@ -260,22 +253,19 @@ public final class EntityRoutes {
             ? CompletableFuture.completedFuture(true)
             : entities.isErasedAsync(type.type(), ref.id());
     CompletionStage<Void> seen =
-        mustRead.thenCompose(
-            must ->
-                must
-                    ? rules
-                        .state(
-                            call, type.type(), ref.id(), ref.get(level, EntityLevels.limit(call)))
-                        .thenRun(() -> {})
-                    : CompletableFuture.allOf());
-    return seen.thenApply(
-        _ ->
-            EventStream.of(
-                call,
-                JavaFlowSupport.Source.fromPublisher(
-                        LeaseExpiries.addTo(
-                            rules.changes(call.who(), type.type(), ref), type, entities))
-                    .map(answer -> () -> json.streamed(type, answer))));
+        mustRead.thenCompose(must ->
+            must
+                ? rules
+                    .state(call, type.type(), ref.id(), ref.get(level, EntityLevels.limit(call)))
+                    .thenRun(() -> {})
+                : CompletableFuture.allOf());
+    return seen.thenApply(_ ->
+        EventStream.of(
+            call,
+            JavaFlowSupport.Source.fromPublisher(
+                    LeaseExpiries.addTo(
+                        rules.changes(call.who(), type.type(), ref), type, entities))
+                .map(answer -> () -> json.streamed(type, answer))));
   }
 
   private CompletionStage<HttpResponse> repair(Call call, HostedType<?, ?, ?> type) {

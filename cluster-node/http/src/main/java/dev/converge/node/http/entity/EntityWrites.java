@@ -7,10 +7,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.UserCodeException;
-import dev.converge.escrow.Escrow;
-import dev.converge.node.types.GuardedType;
-import dev.converge.node.entity.HostedType;
+import dev.converge.entity.internal.DefaultLevels;
 import dev.converge.entity.internal.builtin.KeyedJson;
+import dev.converge.escrow.Escrow;
+import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Batches;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedTypes;
@@ -27,7 +27,7 @@ import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
-import dev.converge.entity.internal.DefaultLevels;
+import dev.converge.node.types.GuardedType;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.RunOptions;
@@ -185,26 +185,25 @@ final class EntityWrites {
       RunOptions options,
       BiFunction<EntityRef<C, E, S>, RunOptions, CompletionStage<EntityAnswer<S>>> write) {
     CompletionStage<Result<S>> written = guarded.run(call, type, id, options, write);
-    return written.handle(
-        (result, error) -> {
-          EntityAnswer<S> answer = error == null ? result.answer() : late(error);
-          if (answer == null || (error != null && !UnderReplicatedWrite.isAccepted(call))) {
-            throw problem(
-                Preconditions.of(call).isEmpty()
-                    ? type.type().isLinearizable()
-                    : DefaultLevels.ordersCondition(type.type(), options.level()),
-                error);
-          }
-          try {
-            HttpResponse response =
-                error == null
-                    ? response(call, type, result)
-                    : UnderReplicatedWrite.accepted(call, rendered(call, type, answer));
-            return Responses.seen(call, response, answer.token(), entities::shorten);
-          } catch (RuntimeException e) {
-            throw afterwards(!answer.written().isEmpty(), e);
-          }
-        });
+    return written.handle((result, error) -> {
+      EntityAnswer<S> answer = error == null ? result.answer() : late(error);
+      if (answer == null || (error != null && !UnderReplicatedWrite.isAccepted(call))) {
+        throw problem(
+            Preconditions.of(call).isEmpty()
+                ? type.type().isLinearizable()
+                : DefaultLevels.ordersCondition(type.type(), options.level()),
+            error);
+      }
+      try {
+        HttpResponse response =
+            error == null
+                ? response(call, type, result)
+                : UnderReplicatedWrite.accepted(call, rendered(call, type, answer));
+        return Responses.seen(call, response, answer.token(), entities::shorten);
+      } catch (RuntimeException e) {
+        throw afterwards(!answer.written().isEmpty(), e);
+      }
+    });
   }
 
   /** A linearizable command is rejected only once the fate of its earlier attempts is known. */
@@ -341,13 +340,12 @@ final class EntityWrites {
           pipeline.add(
               mayWait(type, each),
               Context.current()
-                  .wrapSupplier(
-                      () -> {
-                        if (isQueued) {
-                          entities.backlog().handOver(1);
-                        }
-                        return one(call, type, execution, guarded, budget, where, each);
-                      })));
+                  .wrapSupplier(() -> {
+                    if (isQueued) {
+                      entities.backlog().handOver(1);
+                    }
+                    return one(call, type, execution, guarded, budget, where, each);
+                  })));
     }
     return all(results).whenComplete((_, _) -> pipelines.release(isPipelined ? 1 : 0));
   }
@@ -401,32 +399,31 @@ final class EntityWrites {
       written = CompletableFuture.failedFuture(e);
     }
     String key = node.path("key").textValue();
-    return written.handle(
-        (result, error) -> {
-          EntityAnswer<S> answer = error == null ? result.answer() : late(error);
-          if (answer == null || (error != null && !UnderReplicatedWrite.isAccepted(call))) {
-            ObjectNode problem =
-                WriteOutcomes.stated(problem(type.type().isLinearizable(), error), key).json();
-            return new Done(() -> problem, answer == null ? null : answer.token(), answer != null);
-          }
-          Supplier<ObjectNode> shown = shown(call, type, answer, budget, outcome);
-          // Only references to these are kept, not to the state.
-          Decision<?> decision = error == null ? result.decision() : null;
-          boolean isLate = error != null;
-          boolean isStored = !answer.written().isEmpty();
-          return new Done(
-              () -> {
-                try {
-                  return isLate
-                      ? UnderReplicatedWrite.marked(shown.get())
-                      : EntityJson.decided(shown.get(), decision);
-                } catch (RuntimeException e) {
-                  return WriteOutcomes.stated(afterwards(isStored, e), key).json();
-                }
-              },
-              answer.token(),
-              isLate);
-        });
+    return written.handle((result, error) -> {
+      EntityAnswer<S> answer = error == null ? result.answer() : late(error);
+      if (answer == null || (error != null && !UnderReplicatedWrite.isAccepted(call))) {
+        ObjectNode problem =
+            WriteOutcomes.stated(problem(type.type().isLinearizable(), error), key).json();
+        return new Done(() -> problem, answer == null ? null : answer.token(), answer != null);
+      }
+      Supplier<ObjectNode> shown = shown(call, type, answer, budget, outcome);
+      // Only references to these are kept, not to the state.
+      Decision<?> decision = error == null ? result.decision() : null;
+      boolean isLate = error != null;
+      boolean isStored = !answer.written().isEmpty();
+      return new Done(
+          () -> {
+            try {
+              return isLate
+                  ? UnderReplicatedWrite.marked(shown.get())
+                  : EntityJson.decided(shown.get(), decision);
+            } catch (RuntimeException e) {
+              return WriteOutcomes.stated(afterwards(isStored, e), key).json();
+            }
+          },
+          answer.token(),
+          isLate);
+    });
   }
 
   /**

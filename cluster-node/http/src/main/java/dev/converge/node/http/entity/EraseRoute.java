@@ -1,6 +1,7 @@
 package dev.converge.node.http.entity;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.access.Families;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Call;
@@ -15,7 +16,6 @@ import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.Erasure;
 import dev.converge.pekko.RunOptions;
-import dev.converge.entity.internal.types.Keys;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -67,36 +67,30 @@ final class EraseRoute {
       boolean hasDescendants) {
     String id = call.key("id");
     return isUnused(type, id)
-        .thenCompose(
-            isUnused ->
-                hosted
-                    .erase(type.type(), id, reason, options)
-                    .thenApply(
-                        erasure -> {
-                          ObjectNode node =
-                              Json.object().put("id", id).put("type", type.type().name());
-                          String by = hosted.names().nodeOf(erasure.dot().replica());
-                          node.set("erased", Responses.erased(erasure, by));
-                          if (isUnused) {
-                            node.put("unused", true);
-                          }
-                          return options.level().isFinal() ? node.put("final", true) : node;
-                        }))
-        .thenCompose(
-            node ->
-                hasDescendants
-                    ? CompletableFuture.supplyAsync(
-                        () -> eraseBelow(call, type.type().key(id), reason, options, node),
-                        blocking)
-                    : CompletableFuture.completedFuture(node))
+        .thenCompose(isUnused ->
+            hosted
+                .erase(type.type(), id, reason, options)
+                .thenApply(erasure -> {
+                  ObjectNode node = Json.object().put("id", id).put("type", type.type().name());
+                  String by = hosted.names().nodeOf(erasure.dot().replica());
+                  node.set("erased", Responses.erased(erasure, by));
+                  if (isUnused) {
+                    node.put("unused", true);
+                  }
+                  return options.level().isFinal() ? node.put("final", true) : node;
+                }))
+        .thenCompose(node ->
+            hasDescendants
+                ? CompletableFuture.supplyAsync(
+                    () -> eraseBelow(call, type.type().key(id), reason, options, node), blocking)
+                : CompletableFuture.completedFuture(node))
         .thenApply(node -> Responses.json(node))
-        .exceptionally(
-            error -> {
-              Problem problem = Problem.of(error);
-              throw problem.is(ProblemType.UNAVAILABLE) && hosted.isErased(type.type(), id)
-                  ? Problem.levelNotReached(String.valueOf(problem.getMessage()))
-                  : problem;
-            });
+        .exceptionally(error -> {
+          Problem problem = Problem.of(error);
+          throw problem.is(ProblemType.UNAVAILABLE) && hosted.isErased(type.type(), id)
+              ? Problem.levelNotReached(String.valueOf(problem.getMessage()))
+              : problem;
+        });
   }
 
   /** Asks the list of ids, because an entity that cannot be read must still be erasable. */

@@ -59,9 +59,8 @@ final class FeedEntries {
       Object state = states.isEmpty() ? null : states.get(i);
       put(entries, one.cursor(), () -> event(one, state));
       one.batch()
-          .ifPresent(
-              name ->
-                  entries.computeIfPresent(place(one.cursor()), (_, it) -> new InBatch(name, it)));
+          .ifPresent(name ->
+              entries.computeIfPresent(place(one.cursor()), (_, it) -> new InBatch(name, it)));
     }
     result.page().erasures().forEach(one -> put(entries, one.cursor(), () -> json.feed(one)));
     result.unreadable().forEach(one -> put(entries, one.cursor(), () -> unreadable(one)));

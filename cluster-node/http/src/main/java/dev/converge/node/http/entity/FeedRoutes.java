@@ -95,11 +95,10 @@ final class FeedRoutes {
     return type.map(this::requireKnown)
         .orElse(READY)
         .thenCompose(_ -> begin)
-        .thenCompose(
-            from ->
-                EventStream.isWanted(call)
-                    ? checked(pages, from).thenApply(_ -> stream(call, from, pages))
-                    : pages.read(from, limit).thenCompose(this::page));
+        .thenCompose(from ->
+            EventStream.isWanted(call)
+                ? checked(pages, from).thenApply(_ -> stream(call, from, pages))
+                : pages.read(from, limit).thenCompose(this::page));
   }
 
   private static boolean withStates(Call call) {
@@ -116,12 +115,11 @@ final class FeedRoutes {
       return READY;
     }
     return feed.isOnlyElsewhere(type)
-        .thenAccept(
-            isElsewhere -> {
-              if (!isElsewhere) {
-                throw Problem.badParameter("type", "entity type '" + type + "' not found");
-              }
-            });
+        .thenAccept(isElsewhere -> {
+          if (!isElsewhere) {
+            throw Problem.badParameter("type", "entity type '" + type + "' not found");
+          }
+        });
   }
 
   /**
@@ -131,15 +129,14 @@ final class FeedRoutes {
   private static CompletionStage<?> checked(FeedPages pages, String from) {
     return pages
         .probe(from)
-        .handle(
-            (_, error) -> {
-              if (error != null
-                  && (Problem.of(error).is(ProblemType.GONE)
-                      || Failures.cause(error) instanceof PartitionUnavailableException)) {
-                throw Problem.of(error);
-              }
-              return from;
-            });
+        .handle((_, error) -> {
+          if (error != null
+              && (Problem.of(error).is(ProblemType.GONE)
+                  || Failures.cause(error) instanceof PartitionUnavailableException)) {
+            throw Problem.of(error);
+          }
+          return from;
+        });
   }
 
   private CompletionStage<String> begin(Call call) {
@@ -216,13 +213,12 @@ final class FeedRoutes {
     CompletionStage<Void> moved = feed.moved();
     return pages
         .read(position.cursor(), STREAM_PAGE)
-        .thenApply(
-            page -> {
-              Position next =
-                  new Position(
-                      page.next(), page.atEnd() ? moved : READY, page.truncated(), page.blocked());
-              return Optional.of(Pair.create(next, streamed(position, page)));
-            });
+        .thenApply(page -> {
+          Position next =
+              new Position(
+                  page.next(), page.atEnd() ? moved : READY, page.truncated(), page.blocked());
+          return Optional.of(Pair.create(next, streamed(position, page)));
+        });
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.converge.node.http.entity;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.entity.internal.json.Numbers;
 import dev.converge.node.config.internal.IndexColumn;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
@@ -11,7 +12,6 @@ import dev.converge.node.index.IndexQuery.Match;
 import dev.converge.node.index.IndexStatus;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
-import dev.converge.entity.internal.json.Numbers;
 import java.util.List;
 import java.util.function.BiFunction;
 

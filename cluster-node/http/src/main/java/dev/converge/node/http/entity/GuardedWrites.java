@@ -121,29 +121,26 @@ final class GuardedWrites {
     return RoutedRef.committed(
             written,
             Failures.attempt(() -> entities.get(type, written.id()).awaitOutcome(written, limit)))
-        .exceptionallyCompose(
-            error ->
-                CompletableFuture.failedFuture(
-                    RuleCheck.applies(call) && EntityWrites.late(error) == null
-                        ? new WriteLevelNotReachedException(
-                            "the write is committed, but its final outcome is unavailable", written)
-                        : error))
-        .thenCompose(
-            outcome -> {
-              Result<S> whole =
-                  new Result<>(
-                      outcome.answer(),
-                      explained(
-                          outcome.decision().orElse(null), outcome.events(), outcome.answer()));
-              if (!RuleCheck.applies(call) || outcome.events().isEmpty()) {
-                return CompletableFuture.completedFuture(whole);
-              }
-              Result<S> hidden = new Result<>(hidden(outcome.answer(), true), null);
-              return isHidden(call, written)
-                  ? CompletableFuture.completedFuture(hidden)
-                  : shown(call, type, outcome.answer(), true)
-                      .thenApply(answer -> isHidden(call, answer) ? hidden : whole);
-            });
+        .exceptionallyCompose(error ->
+            CompletableFuture.failedFuture(
+                RuleCheck.applies(call) && EntityWrites.late(error) == null
+                    ? new WriteLevelNotReachedException(
+                        "the write is committed, but its final outcome is unavailable", written)
+                    : error))
+        .thenCompose(outcome -> {
+          Result<S> whole =
+              new Result<>(
+                  outcome.answer(),
+                  explained(outcome.decision().orElse(null), outcome.events(), outcome.answer()));
+          if (!RuleCheck.applies(call) || outcome.events().isEmpty()) {
+            return CompletableFuture.completedFuture(whole);
+          }
+          Result<S> hidden = new Result<>(hidden(outcome.answer(), true), null);
+          return isHidden(call, written)
+              ? CompletableFuture.completedFuture(hidden)
+              : shown(call, type, outcome.answer(), true)
+                  .thenApply(answer -> isHidden(call, answer) ? hidden : whole);
+        });
   }
 
   /** A release by another owner is applied like any event, which its caller would misread. */
@@ -168,11 +165,10 @@ final class GuardedWrites {
     CompletionStage<EntityAnswer<S>> shown =
         RuleCheck.applies(call)
             ? shown(call, type, answer, isFinal)
-                .exceptionallyCompose(
-                    error ->
-                        answer.written().isEmpty()
-                            ? CompletableFuture.completedFuture(hidden(answer, false))
-                            : failed(error))
+                .exceptionallyCompose(error ->
+                    answer.written().isEmpty()
+                        ? CompletableFuture.completedFuture(hidden(answer, false))
+                        : failed(error))
             : CompletableFuture.completedFuture(answer);
     return isFinal
         ? shown.thenCompose(it -> awaitFinal(call, type, it, options.limit()))
@@ -189,24 +185,23 @@ final class GuardedWrites {
     return rules
         .readers()
         .mayRead(call.who(), type, answer)
-        .handle(
-            (isReader, error) -> {
-              if (error == null && isReader) {
-                return answer;
-              }
-              if (answer.written().isEmpty()) {
-                // That a command changes nothing says something about the state.
-                throw error == null ? denied(type, answer.id()) : Problem.of(error);
-              }
-              if (error != null && isFinal) {
-                throw new WriteLevelNotReachedException(
-                    "the write is committed, but whether you may read its outcome cannot be checked"
-                        + " now; repeat it with the same idempotency key",
-                    hidden(answer, false));
-              }
-              // The write is committed, so a failure of the check must not look like a refusal.
-              return hidden(answer, false);
-            });
+        .handle((isReader, error) -> {
+          if (error == null && isReader) {
+            return answer;
+          }
+          if (answer.written().isEmpty()) {
+            // That a command changes nothing says something about the state.
+            throw error == null ? denied(type, answer.id()) : Problem.of(error);
+          }
+          if (error != null && isFinal) {
+            throw new WriteLevelNotReachedException(
+                "the write is committed, but whether you may read its outcome cannot be checked"
+                    + " now; repeat it with the same idempotency key",
+                hidden(answer, false));
+          }
+          // The write is committed, so a failure of the check must not look like a refusal.
+          return hidden(answer, false);
+        });
   }
 
   /** Keeps the position of the user's own write, and nothing that depends on other events. */

@@ -60,15 +60,14 @@ final class HistoryExport {
   CompletionStage<HttpResponse> of(String type, String id, String key) {
     Rows rows = rowsById.apply(id);
     return page(rows, key, 0)
-        .thenApply(
-            first -> {
-              Source<ByteString, NotUsed> lines =
-                  Source.single(ByteString.fromArray(HistoryFile.firstLine(type, id)))
-                      .concat(
-                          Source.unfoldAsync(
-                              new Sent(0, 0, false), sent -> next(rows, key, sent, first)));
-              return HttpResponse.create().withBody(Body.chunked(MediaTypes.NDJSON, lines));
-            });
+        .thenApply(first -> {
+          Source<ByteString, NotUsed> lines =
+              Source.single(ByteString.fromArray(HistoryFile.firstLine(type, id)))
+                  .concat(
+                      Source.unfoldAsync(
+                          new Sent(0, 0, false), sent -> next(rows, key, sent, first)));
+          return HttpResponse.create().withBody(Body.chunked(MediaTypes.NDJSON, lines));
+        });
   }
 
   private CompletionStage<List<LogRow>> page(Rows rows, String key, long after) {

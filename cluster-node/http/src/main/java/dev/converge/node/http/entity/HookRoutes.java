@@ -83,14 +83,13 @@ public final class HookRoutes {
     }
     return heldBackBy
         .get()
-        .handle(
-            (replicas, error) -> {
-              // The list matters most while a partition is unavailable, so it must not fail then.
-              if (error == null && !replicas.isEmpty()) {
-                node.set("heldBackBy", Json.tree(replicas.stream().map(names::display).toList()));
-              }
-              return Responses.json(node);
-            });
+        .handle((replicas, error) -> {
+          // The list matters most while a partition is unavailable, so it must not fail then.
+          if (error == null && !replicas.isEmpty()) {
+            node.set("heldBackBy", Json.tree(replicas.stream().map(names::display).toList()));
+          }
+          return Responses.json(node);
+        });
   }
 
   private FinalHooks selected(Call call) {

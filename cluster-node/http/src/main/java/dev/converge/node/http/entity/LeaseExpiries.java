@@ -47,23 +47,21 @@ public final class LeaseExpiries<S> implements Flow.Subscriber<EntityAnswer<S>>,
   @Override
   public void onSubscribe(Flow.Subscription subscription) {
     source = subscription;
-    THREAD.execute(
-        () -> {
-          if (subscriber != null) {
-            subscriber.onSubscribe(this);
-          }
-        });
+    THREAD.execute(() -> {
+      if (subscriber != null) {
+        subscriber.onSubscribe(this);
+      }
+    });
     subscription.request(Long.MAX_VALUE);
   }
 
   @Override
   public void onNext(EntityAnswer<S> answer) {
-    THREAD.execute(
-        () -> {
-          alarm.cancel(false);
-          awaitExpiry(answer);
-          offer(answer);
-        });
+    THREAD.execute(() -> {
+      alarm.cancel(false);
+      awaitExpiry(answer);
+      offer(answer);
+    });
   }
 
   /** Returns false if the lease is not held. */
@@ -97,11 +95,10 @@ public final class LeaseExpiries<S> implements Flow.Subscriber<EntityAnswer<S>>,
 
   @Override
   public void request(long count) {
-    THREAD.execute(
-        () -> {
-          demand += Math.min(count, Long.MAX_VALUE - demand);
-          offer(unsent);
-        });
+    THREAD.execute(() -> {
+      demand += Math.min(count, Long.MAX_VALUE - demand);
+      offer(unsent);
+    });
   }
 
   @Override
@@ -121,14 +118,13 @@ public final class LeaseExpiries<S> implements Flow.Subscriber<EntityAnswer<S>>,
   }
 
   private void end(Consumer<Flow.Subscriber<?>> signal) {
-    THREAD.execute(
-        () -> {
-          Flow.Subscriber<?> last = subscriber;
-          subscriber = null;
-          alarm.cancel(false);
-          if (last != null) {
-            signal.accept(last);
-          }
-        });
+    THREAD.execute(() -> {
+      Flow.Subscriber<?> last = subscriber;
+      subscriber = null;
+      alarm.cancel(false);
+      if (last != null) {
+        signal.accept(last);
+      }
+    });
   }
 }

@@ -1,13 +1,13 @@
 package dev.converge.node.http.entity;
 
-import dev.converge.node.index.internal.Candidates;
 import dev.converge.node.index.IndexCount;
 import dev.converge.node.index.IndexGroups;
 import dev.converge.node.index.IndexPage;
 import dev.converge.node.index.IndexQuery;
-import dev.converge.node.index.internal.IndexService;
 import dev.converge.node.index.IndexStatus;
 import dev.converge.node.index.Indexes;
+import dev.converge.node.index.internal.Candidates;
+import dev.converge.node.index.internal.IndexService;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
 import java.util.List;

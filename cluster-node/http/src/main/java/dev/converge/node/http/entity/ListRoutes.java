@@ -117,8 +117,7 @@ public final class ListRoutes {
             }
             return hasStates ? list.states(host, type, after, limit) : list.ids(after, limit);
           };
-      return session.thenCompose(
-          _ -> call.share().list(() -> ofUser(call, type, prefixes, read)));
+      return session.thenCompose(_ -> call.share().list(() -> ofUser(call, type, prefixes, read)));
     }
     if (isCount) {
       return session.thenCompose(

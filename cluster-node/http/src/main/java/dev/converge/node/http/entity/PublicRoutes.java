@@ -1,6 +1,7 @@
 package dev.converge.node.http.entity;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.access.GroupQuery;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Access;
@@ -17,7 +18,6 @@ import dev.converge.node.http.rules.Readers;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.ReservedGroups;
-import dev.converge.entity.internal.types.Keys;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -61,14 +61,13 @@ final class PublicRoutes {
     String id = call.key("id");
     return rules
         .state(call, type.type(), id, entities.get(type.type(), id).get())
-        .thenApply(
-            answer -> {
-              // A deleted document keeps its readers only so that their devices drop it.
-              if (StatePage.isDeleted(answer.state())) {
-                throw Readers.notFound(type.type(), id);
-              }
-              return answer.state();
-            });
+        .thenApply(answer -> {
+          // A deleted document keeps its readers only so that their devices drop it.
+          if (StatePage.isDeleted(answer.state())) {
+            throw Readers.notFound(type.type(), id);
+          }
+          return answer.state();
+        });
   }
 
   private CompletionStage<HttpResponse> children(Call call) {
@@ -123,7 +122,6 @@ final class PublicRoutes {
         return page.end(Optional.of(id));
       }
     }
-    return page.end(
-        ids.size() < query.limit() ? Optional.empty() : Optional.of(ids.getLast()));
+    return page.end(ids.size() < query.limit() ? Optional.empty() : Optional.of(ids.getLast()));
   }
 }

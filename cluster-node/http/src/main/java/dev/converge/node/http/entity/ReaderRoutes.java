@@ -2,6 +2,7 @@ package dev.converge.node.http.entity;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.access.GroupQuery.Grant;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Call;
@@ -16,7 +17,6 @@ import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.ReservedGroups;
 import dev.converge.node.security.access.User;
-import dev.converge.entity.internal.types.Keys;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -61,20 +61,18 @@ final class ReaderRoutes {
     }
     return rules
         .chain(type, id, entities)
-        .thenCompose(
-            chain -> {
-              addAncestors(from, chain);
-              return check
-                  .readers()
-                  .groups()
-                  .grantsOf(chain.readers(), MAX_GRANTS + 1)
-                  .thenApply(
-                      grants -> {
-                        List<Grant> first = grants.stream().limit(MAX_GRANTS).toList();
-                        addReaders(shown, type, chain.readers(), first);
-                        return Responses.json(body.put("complete", grants.size() <= MAX_GRANTS));
-                      });
-            });
+        .thenCompose(chain -> {
+          addAncestors(from, chain);
+          return check
+              .readers()
+              .groups()
+              .grantsOf(chain.readers(), MAX_GRANTS + 1)
+              .thenApply(grants -> {
+                List<Grant> first = grants.stream().limit(MAX_GRANTS).toList();
+                addReaders(shown, type, chain.readers(), first);
+                return Responses.json(body.put("complete", grants.size() <= MAX_GRANTS));
+              });
+        });
   }
 
   /** Adds the ancestors up to the one that names the readers, or at which the chain breaks. */

@@ -64,14 +64,13 @@ final class SplitBatch {
         results.put(i, invalid.apply(i).toCompletableFuture());
       }
     }
-    positions.forEach(
-        (partition, own) -> {
-          CompletableFuture<List<Done>> part = send(call, partition, commands, own);
-          for (int i = 0; i < own.size(); i++) {
-            int index = i;
-            results.put(own.get(i), part.thenApply(all -> all.get(index)));
-          }
-        });
+    positions.forEach((partition, own) -> {
+      CompletableFuture<List<Done>> part = send(call, partition, commands, own);
+      for (int i = 0; i < own.size(); i++) {
+        int index = i;
+        results.put(own.get(i), part.thenApply(all -> all.get(index)));
+      }
+    });
     return List.copyOf(results.values());
   }
 
@@ -86,11 +85,10 @@ final class SplitBatch {
         .send(call, partition, Json.write(body), isRepeatable)
         .thenApply(
             reply -> reply.status() == 200 ? read(reply.body()) : failed(own.size(), reply.json()))
-        .exceptionally(
-            error ->
-                own.stream()
-                    .map(position -> failed(Problem.of(error), commands.get(position)))
-                    .toList())
+        .exceptionally(error ->
+            own.stream()
+                .map(position -> failed(Problem.of(error), commands.get(position)))
+                .toList())
         .toCompletableFuture();
   }
 

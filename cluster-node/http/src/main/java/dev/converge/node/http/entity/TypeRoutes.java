@@ -1,7 +1,7 @@
 package dev.converge.node.http.entity;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.node.types.GuardedType;
+import dev.converge.entity.internal.ExampleEntity;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedTypes;
@@ -13,8 +13,8 @@ import dev.converge.node.http.server.TypeSchemas;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.store.StoreType;
+import dev.converge.node.types.GuardedType;
 import dev.converge.pekko.EntityType;
-import dev.converge.entity.internal.ExampleEntity;
 import dev.converge.replica.entity.ChangeReceiver;
 import dev.converge.replica.entity.command.Restoration;
 import java.util.List;
@@ -54,25 +54,23 @@ public final class TypeRoutes {
     ObjectNode node = Json.object().put("type", name);
     types
         .find(name)
-        .ifPresent(
-            type -> {
-              node.putObject("commands").setAll(TypeSchemas.commands(type));
-              node.set("state", type.stateSchema());
-              rules.schema(name).ifPresent(schema -> node.set("schema", schema));
-              putSideEffects(node, type.type());
-              if (type instanceof GuardedType<?, ?, ?> guarded) {
-                guarded.omittedFields().forEach(field -> node.withArray("omits").add(field));
-              }
-              if (Restoration.isSupportedBy(ExampleEntity.of(type.type().factory()))) {
-                node.put("restores", true);
-              }
-            });
+        .ifPresent(type -> {
+          node.putObject("commands").setAll(TypeSchemas.commands(type));
+          node.set("state", type.stateSchema());
+          rules.schema(name).ifPresent(schema -> node.set("schema", schema));
+          putSideEffects(node, type.type());
+          if (type instanceof GuardedType<?, ?, ?> guarded) {
+            guarded.omittedFields().forEach(field -> node.withArray("omits").add(field));
+          }
+          if (Restoration.isSupportedBy(ExampleEntity.of(type.type().factory()))) {
+            node.put("restores", true);
+          }
+        });
     StoreType.find(name)
-        .ifPresent(
-            type -> {
-              node.putObject("operations").setAll(TypeSchemas.operations(type));
-              node.set("value", type.schema());
-            });
+        .ifPresent(type -> {
+          node.putObject("operations").setAll(TypeSchemas.operations(type));
+          node.set("value", type.schema());
+        });
     if (node.size() == 1) {
       throw Problem.notFound(
           "type '"

@@ -102,11 +102,8 @@ public final class FileApi implements RouteGroup {
         .thenApply(_ -> request(call, type, id))
         .thenCompose(request -> request.files().isAttachedBy(type, request.key(), author))
         .exceptionally(_ -> false)
-        .thenCompose(
-            isAuthor ->
-                isAuthor
-                    ? CompletableFuture.allOf()
-                    : CompletableFuture.<Void>failedFuture(denial));
+        .thenCompose(isAuthor ->
+            isAuthor ? CompletableFuture.allOf() : CompletableFuture.<Void>failedFuture(denial));
   }
 
   private Request request(Call call, HostedType<?, ?, ?> type, String id) {
@@ -137,12 +134,11 @@ public final class FileApi implements RouteGroup {
     Call call = request.call();
     long offset = call.body().length == 0 ? 0 : offsetOf(call);
     return RuleCheck.checked(referencedSize(request, true, ProblemType.FILE_NOT_REFERENCED), check)
-        .thenCompose(
-            size ->
-                request
-                    .files()
-                    .upload(request.key(), size, call.who().name(), offset, call.body())
-                    .thenApply(progress -> respond(progress, size)));
+        .thenCompose(size ->
+            request
+                .files()
+                .upload(request.key(), size, call.who().name(), offset, call.body())
+                .thenApply(progress -> respond(progress, size)));
   }
 
   private static CompletionStage<Long> referencedSize(

@@ -171,14 +171,13 @@ public final class Forwarding {
         .withDelivery(isRead && isRepeatable ? Delivery.REPEATABLE : Delivery.ONCE)
         .withTimeout(timeout)
         .call(region, partition, request)
-        .exceptionallyCompose(
-            error ->
-                isRepeatable
-                        && !isRead
-                        && Failures.cause(error) instanceof CallException first
-                        && first.isUnanswered()
-                    ? again(region, partition, request, deadline, first)
-                    : CompletableFuture.failedFuture(error))
+        .exceptionallyCompose(error ->
+            isRepeatable
+                    && !isRead
+                    && Failures.cause(error) instanceof CallException first
+                    && first.isUnanswered()
+                ? again(region, partition, request, deadline, first)
+                : CompletableFuture.failedFuture(error))
         .exceptionallyCompose(
             error -> CompletableFuture.failedFuture(lost(Failures.cause(error), isRead)));
   }
@@ -191,13 +190,12 @@ public final class Forwarding {
         .withDelivery(Delivery.REPEATABLE)
         .withTimeout(left)
         .call(region, partition, request)
-        .handle(
-            (response, error) -> {
-              if (error != null || response.status() == 429 || response.status() == 503) {
-                throw first;
-              }
-              return response;
-            });
+        .handle((response, error) -> {
+          if (error != null || response.status() == 429 || response.status() == 503) {
+            throw first;
+          }
+          return response;
+        });
   }
 
   private static Throwable lost(Throwable error, boolean isRead) {

@@ -4,9 +4,9 @@ import dev.converge.node.http.StreamEnd;
 import dev.converge.node.http.listener.HttpListener;
 import dev.converge.node.http.message.Body;
 import dev.converge.node.http.message.HttpResponse;
+import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.Region;
 import dev.converge.replica.remote.Region.Delivery;
-import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.Service;
 import dev.converge.replica.remote.Wire;
 import dev.converge.replica.threads.ScalaStages;
@@ -89,9 +89,8 @@ public final class StreamedBodies {
                 Sink.<ByteString>queue().withAttributes(Attributes.inputBuffer(1, 1)),
                 materializer);
     return pull(id, pieces, caller)
-        .thenApply(
-            first ->
-                ResponseEnvelope.of(response, first, region.worker(), isLast(first) ? "" : id));
+        .thenApply(first ->
+            ResponseEnvelope.of(response, first, region.worker(), isLast(first) ? "" : id));
   }
 
   private static boolean isLast(byte[] piece) {
@@ -101,16 +100,15 @@ public final class StreamedBodies {
   private CompletionStage<byte[]> pull(
       String id, SinkQueueWithCancel<ByteString> pieces, String caller) {
     return ScalaStages.plain(pieces.pull())
-        .thenApply(
-            next -> {
-              byte[] piece = next.orElse(ByteString.emptyByteString()).toArrayUnsafe();
-              if (isLast(piece)) {
-                pieces.cancel();
-              } else {
-                keep(id, new Open(pieces, caller, System.nanoTime()));
-              }
-              return piece;
-            });
+        .thenApply(next -> {
+          byte[] piece = next.orElse(ByteString.emptyByteString()).toArrayUnsafe();
+          if (isLast(piece)) {
+            pieces.cancel();
+          } else {
+            keep(id, new Open(pieces, caller, System.nanoTime()));
+          }
+          return piece;
+        });
   }
 
   private synchronized void keep(String id, Open body) {
@@ -179,12 +177,11 @@ public final class StreamedBodies {
                 isOver
                     ? CompletableFuture.completedFuture(Optional.empty())
                     : NEXT.callWorker(region, worker, id).thenApply(StreamedBodies::step))
-        .watchTermination(
-            (none, ended) -> {
-              isStarted.set(true);
-              StreamEnd.then(ended, () -> CANCEL.callWorker(region, worker, id));
-              return none;
-            });
+        .watchTermination((none, ended) -> {
+          isStarted.set(true);
+          StreamEnd.then(ended, () -> CANCEL.callWorker(region, worker, id));
+          return none;
+        });
   }
 
   private static Optional<Pair<Boolean, ByteString>> step(byte[] piece) {

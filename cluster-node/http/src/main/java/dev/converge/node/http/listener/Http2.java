@@ -43,9 +43,8 @@ final class Http2 extends ByteToMessageDecoder {
 
   /** Makes an engine accept HTTP/2 if the client offers it (RFC 7301). */
   static void offer(SSLEngine engine) {
-    engine.setHandshakeApplicationProtocolSelector(
-        (_, offered) ->
-            offered.contains("h2") ? "h2" : offered.contains("http/1.1") ? "http/1.1" : "");
+    engine.setHandshakeApplicationProtocolSelector((_, offered) ->
+        offered.contains("h2") ? "h2" : offered.contains("http/1.1") ? "http/1.1" : "");
   }
 
   @Override

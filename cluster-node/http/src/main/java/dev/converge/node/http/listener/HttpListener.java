@@ -236,12 +236,11 @@ public final class HttpListener {
     shared.handler().opened(1);
     connection
         .over()
-        .thenRun(
-            () -> {
-              open.remove(connection);
-              shared.handler().opened(-1);
-              release();
-            });
+        .thenRun(() -> {
+          open.remove(connection);
+          shared.handler().opened(-1);
+          release();
+        });
     Duration limit = stoppingWithin;
     if (limit != null) {
       connection.closeWithin(limit);
@@ -294,12 +293,11 @@ public final class HttpListener {
     // The port is free only once the selector has dropped its channel.
     CompletableFuture<Void> unbound = new CompletableFuture<>();
     acceptor.shutdownGracefully(0, 0, TimeUnit.SECONDS).addListener(_ -> unbound.complete(null));
-    return unbound.thenCompose(
-        _ -> {
-          open.forEach(connection -> connection.closeWithin(limit));
-          return CompletableFuture.allOf(
-              open.stream().map(Connection::over).toArray(CompletableFuture[]::new));
-        });
+    return unbound.thenCompose(_ -> {
+      open.forEach(connection -> connection.closeWithin(limit));
+      return CompletableFuture.allOf(
+          open.stream().map(Connection::over).toArray(CompletableFuture[]::new));
+    });
   }
 
   /**
@@ -310,11 +308,10 @@ public final class HttpListener {
     isEnding = true;
     acceptor
         .shutdownGracefully(0, 0, TimeUnit.SECONDS)
-        .addListener(
-            _ -> {
-              for (EventExecutor worker : workers) {
-                worker.execute(() -> worker.shutdownGracefully(0, 0, TimeUnit.SECONDS));
-              }
-            });
+        .addListener(_ -> {
+          for (EventExecutor worker : workers) {
+            worker.execute(() -> worker.shutdownGracefully(0, 0, TimeUnit.SECONDS));
+          }
+        });
   }
 }

@@ -149,17 +149,16 @@ final class ResponseWriter {
     ChannelFutureListener stop = _ -> running.first().shutdown();
     to.channel().closeFuture().addListener(stop);
     ScalaStages.plain(running.second())
-        .whenComplete(
-            (_, error) -> {
-              to.channel().closeFuture().removeListener(stop);
-              if (error != null) {
-                fail(sent, Failures.cause(error));
-              } else if (body.length() != Body.UNKNOWN && bytes.get() < body.length()) {
-                fail(sent, new IllegalStateException("the body is shorter than its length"));
-              } else {
-                to.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT, sent);
-              }
-            });
+        .whenComplete((_, error) -> {
+          to.channel().closeFuture().removeListener(stop);
+          if (error != null) {
+            fail(sent, Failures.cause(error));
+          } else if (body.length() != Body.UNKNOWN && bytes.get() < body.length()) {
+            fail(sent, new IllegalStateException("the body is shorter than its length"));
+          } else {
+            to.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT, sent);
+          }
+        });
   }
 
   private static CompletionStage<Boolean> write(
@@ -169,14 +168,13 @@ final class ResponseWriter {
     }
     CompletableFuture<Boolean> written = new CompletableFuture<>();
     to.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(piece.toArrayUnsafe())))
-        .addListener(
-            result -> {
-              if (result.isSuccess()) {
-                written.complete(true);
-              } else {
-                written.completeExceptionally(result.cause());
-              }
-            });
+        .addListener(result -> {
+          if (result.isSuccess()) {
+            written.complete(true);
+          } else {
+            written.completeExceptionally(result.cause());
+          }
+        });
     return written;
   }
 

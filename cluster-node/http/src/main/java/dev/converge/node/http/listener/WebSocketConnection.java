@@ -228,12 +228,11 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
       isCloseSent = true;
       channel
           .writeAndFlush(new CloseWebSocketFrame(closing.code(), closing.reason()))
-          .addListener(
-              _ -> {
-                if (clientCode != 0) {
-                  channel.close();
-                }
-              });
+          .addListener(_ -> {
+            if (clientCode != 0) {
+              channel.close();
+            }
+          });
     }
   }
 
@@ -259,14 +258,13 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
                 : new BinaryWebSocketFrame(isLast, 0, piece);
     channel
         .writeAndFlush(frame)
-        .addListener(
-            written -> {
-              // In a later turn, so that a large message does not hold up other connections.
-              if (isLast || !written.isSuccess() || !onThread(() -> sendPiece(message, false))) {
-                message.done().run();
-                sent(isLast && written.isSuccess());
-              }
-            });
+        .addListener(written -> {
+          // In a later turn, so that a large message does not hold up other connections.
+          if (isLast || !written.isSuccess() || !onThread(() -> sendPiece(message, false))) {
+            message.done().run();
+            sent(isLast && written.isSuccess());
+          }
+        });
   }
 
   private void sent(boolean isSuccess) {

@@ -150,23 +150,21 @@ final class ReadableChanges<S> implements Flow.Subscription {
   private void check(EntityAnswer<S> answer, boolean sends) {
     CompletableFuture.completedFuture(answer)
         .thenCompose(state -> readers.require(who, type, state))
-        .thenAccept(
-            chain -> {
-              follow(chain.ancestors());
-              if (sends) {
-                subscriber.onNext(answer);
-              }
-            })
-        .whenComplete(
-            (_, error) -> {
-              if (error != null) {
-                end(() -> subscriber.onError(Failures.cause(error)));
-              }
-              synchronized (this) {
-                isChecking = false;
-              }
-              step();
-            });
+        .thenAccept(chain -> {
+          follow(chain.ancestors());
+          if (sends) {
+            subscriber.onNext(answer);
+          }
+        })
+        .whenComplete((_, error) -> {
+          if (error != null) {
+            end(() -> subscriber.onError(Failures.cause(error)));
+          }
+          synchronized (this) {
+            isChecking = false;
+          }
+          step();
+        });
   }
 
   /** A new subscription starts with the present state, so no change after the check is missed. */

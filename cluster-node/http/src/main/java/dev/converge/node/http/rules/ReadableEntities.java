@@ -1,5 +1,6 @@
 package dev.converge.node.http.rules;
 
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.access.AccessLostException;
 import dev.converge.node.access.UserGroups;
 import dev.converge.node.http.HostedTypes;
@@ -12,7 +13,6 @@ import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.replica.journal.JournalException;
-import dev.converge.entity.internal.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

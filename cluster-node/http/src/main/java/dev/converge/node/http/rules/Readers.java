@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.access.GroupCheck;
 import dev.converge.node.access.UserGroups;
 import dev.converge.node.http.Call;
@@ -24,7 +25,6 @@ import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -99,16 +99,14 @@ public final class Readers {
     CompletionStage<Set<String>> readers =
         rules
             .readersOf(type.name(), id, entities::get)
-            .exceptionallyCompose(
-                error ->
-                    isHidden(who, type, id, error)
-                        .thenApply(
-                            hidden -> {
-                              if (hidden) {
-                                return Set.<String>of();
-                              }
-                              throw new CompletionException(Failures.cause(error));
-                            }));
+            .exceptionallyCompose(error ->
+                isHidden(who, type, id, error)
+                    .thenApply(hidden -> {
+                      if (hidden) {
+                        return Set.<String>of();
+                      }
+                      throw new CompletionException(Failures.cause(error));
+                    }));
     return check(who).isAmong(readers);
   }
 
@@ -199,16 +197,15 @@ public final class Readers {
       List<String> prefixes,
       Function<ReadableEntities, CompletionStage<T>> read) {
     return check(who)
-        .around(
-            user -> {
-              ReadableEntities readable = readable(user, type, prefixes);
-              if (rules.parent(type.name()).isEmpty()) {
-                return read.apply(readable);
-              }
-              return awaitRewrite(user, type, prefixes)
-                  .thenCompose(_ -> read.apply(readable))
-                  .thenApplyAsync(readable::confirmAncestors, blocking);
-            });
+        .around(user -> {
+          ReadableEntities readable = readable(user, type, prefixes);
+          if (rules.parent(type.name()).isEmpty()) {
+            return read.apply(readable);
+          }
+          return awaitRewrite(user, type, prefixes)
+              .thenCompose(_ -> read.apply(readable))
+              .thenApplyAsync(readable::confirmAncestors, blocking);
+        });
   }
 
   /** Waits for a rewrite of descendants here, where that takes no thread from other users. */

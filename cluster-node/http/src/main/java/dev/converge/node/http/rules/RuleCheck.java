@@ -62,9 +62,7 @@ public final class RuleCheck {
 
   /** Reads with the groups of {@link #user}, and again if the user loses one of them meanwhile. */
   public <T> CompletionStage<T> withGroups(Call call, Function<User, CompletionStage<T>> read) {
-    return readers()
-        .awaitSession(call)
-        .thenCompose(_ -> readers().check(call.who()).around(read));
+    return readers().awaitSession(call).thenCompose(_ -> readers().check(call.who()).around(read));
   }
 
   /** Completes if the caller may read an entity. */
@@ -75,12 +73,11 @@ public final class RuleCheck {
     return readers()
         .awaitSession(call)
         .thenCompose(_ -> readers().mayRead(call.who(), type, id))
-        .thenAccept(
-            isReader -> {
-              if (!isReader) {
-                throw Readers.notFound(type, id);
-              }
-            });
+        .thenAccept(isReader -> {
+          if (!isReader) {
+            throw Readers.notFound(type, id);
+          }
+        });
   }
 
   /**
@@ -99,9 +96,7 @@ public final class RuleCheck {
   /** Returns the result or failure of a read only if a check passes after it. */
   public static <T> CompletionStage<T> checked(
       CompletionStage<T> read, Supplier<CompletionStage<Void>> check) {
-    return read.handle((_, _) -> true)
-        .thenCompose(_ -> check.get())
-        .thenCompose(_ -> read);
+    return read.handle((_, _) -> true).thenCompose(_ -> check.get()).thenCompose(_ -> read);
   }
 
   /** Returns the result of a read of an entity's state, if the caller may read that state. */
@@ -112,12 +107,11 @@ public final class RuleCheck {
     }
     Principal who = call.who();
     return read.exceptionallyCompose(error -> readers().<EntityAnswer<S>>fail(who, type, id, error))
-        .thenCompose(
-            answer ->
-                readers()
-                    .awaitSession(call)
-                    .thenCompose(_ -> readers().require(who, type, answer))
-                    .thenApply(_ -> answer));
+        .thenCompose(answer ->
+            readers()
+                .awaitSession(call)
+                .thenCompose(_ -> readers().require(who, type, answer))
+                .thenApply(_ -> answer));
   }
 
   /** Returns an entity's changes, which end with a 404 {@code Problem} if access is lost. */

@@ -115,14 +115,13 @@ public final class HttpApi {
                 : Optional.empty());
     RequestSpans spans = new RequestSpans(telemetry, config.tracing().showsIds());
     Optional<Forwarding.Worker> worker =
-        region.map(
-            own ->
-                new Forwarding.Worker(
-                    own,
-                    entities.partitions().orElseThrow().layout(),
-                    new StreamedBodies(own, system),
-                    spans,
-                    config.entities().askTimeout()));
+        region.map(own ->
+            new Forwarding.Worker(
+                own,
+                entities.partitions().orElseThrow().layout(),
+                new StreamedBodies(own, system),
+                spans,
+                config.entities().askTimeout()));
     Forwarding forwarding = worker.map(Forwarding::new).orElse(Forwarding.NONE);
     Router router = new Router(forwarding::placed);
     RouteContext context =

@@ -170,40 +170,34 @@ public final class HttpServer {
       pending =
           access
               .admit(request, match, who -> state.who = who)
-              .handle(
-                  (who, error) ->
-                      error == null
-                          ? respond(request, match, who, ticket)
-                          : refused(request, error))
+              .handle((who, error) ->
+                  error == null ? respond(request, match, who, ticket) : refused(request, error))
               .thenCompose(Function.identity());
     } catch (RuntimeException e) {
       pending = refused(request, e);
     }
     return pending
-        .exceptionally(
-            error -> {
-              Router.Match match = state.match;
-              return WriteOutcomes.of(error, match == null ? null : match.route(), request)
-                  .response();
-            })
+        .exceptionally(error -> {
+          Router.Match match = state.match;
+          return WriteOutcomes.of(error, match == null ? null : match.route(), request).response();
+        })
         .thenApply(response -> ResponseTap.pass(request, state.match, response))
         .thenApply(response -> ticket.send(request, Caching.applied(request, response)))
         .thenApply(response -> guard.share(request, placement.apply(run.signed(response))))
         .thenApply(connections::released)
-        .whenComplete(
-            (response, error) -> {
-              ticket.close();
-              int status = error == null ? response.status() : 500;
-              long nanos = System.nanoTime() - start;
-              Router.Match match = state.match;
-              if (match == null) {
-                metrics.refused(status, nanos);
-              } else {
-                metrics.answered(match.route().method(), match.route().pattern(), status, nanos);
-              }
-              access.completed(request, state.who, status);
-              audit.completed(request, match, state.who, status);
-            });
+        .whenComplete((response, error) -> {
+          ticket.close();
+          int status = error == null ? response.status() : 500;
+          long nanos = System.nanoTime() - start;
+          Router.Match match = state.match;
+          if (match == null) {
+            metrics.refused(status, nanos);
+          } else {
+            metrics.answered(match.route().method(), match.route().pattern(), status, nanos);
+          }
+          access.completed(request, state.who, status);
+          audit.completed(request, match, state.who, status);
+        });
   }
 
   private CompletionStage<HttpResponse> refused(HttpRequest request, Throwable why) {
@@ -259,19 +253,18 @@ public final class HttpServer {
     request
         .target()
         .parameters()
-        .forEach(
-            (name, all) -> {
-              if (all.size() > 1 && new HashSet<>(all).size() > 1) {
-                throw Problem.badParameter(
-                    name,
-                    "query parameter '"
-                        + name
-                        + "' must be given once, but appears "
-                        + all.size()
-                        + " times");
-              }
-              values.put(name, all.get(0));
-            });
+        .forEach((name, all) -> {
+          if (all.size() > 1 && new HashSet<>(all).size() > 1) {
+            throw Problem.badParameter(
+                name,
+                "query parameter '"
+                    + name
+                    + "' must be given once, but appears "
+                    + all.size()
+                    + " times");
+          }
+          values.put(name, all.get(0));
+        });
     return values;
   }
 

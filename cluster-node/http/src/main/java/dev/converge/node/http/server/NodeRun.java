@@ -27,15 +27,14 @@ final class NodeRun {
     request
         .getHeader(HEADER)
         .filter(asked -> !asked.value().equals(header.value()))
-        .ifPresent(
-            _ -> {
-              throw new Problem(
-                  ProblemType.OTHER_RUN,
-                  "this node has not issued this '"
-                      + HEADER
-                      + "' value, or has restarted since, and cannot deduplicate earlier requests;"
-                      + " this request was not executed");
-            });
+        .ifPresent(_ -> {
+          throw new Problem(
+              ProblemType.OTHER_RUN,
+              "this node has not issued this '"
+                  + HEADER
+                  + "' value, or has restarted since, and cannot deduplicate earlier requests;"
+                  + " this request was not executed");
+        });
   }
 
   /** Marks a response with the run that produced it. */

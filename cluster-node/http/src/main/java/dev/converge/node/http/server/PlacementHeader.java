@@ -30,11 +30,10 @@ final class PlacementHeader implements UnaryOperator<HttpResponse> {
     this.region = region;
     this.layout = partitions.layout();
     this.header = render();
-    partitions.onOpen(
-        partition -> {
-          change(() -> hosted.add(partition));
-          partition.onClose(() -> change(() -> hosted.remove(partition)));
-        });
+    partitions.onOpen(partition -> {
+      change(() -> hosted.add(partition));
+      partition.onClose(() -> change(() -> hosted.remove(partition)));
+    });
   }
 
   private synchronized void change(Runnable change) {

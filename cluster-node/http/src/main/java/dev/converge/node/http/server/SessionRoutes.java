@@ -43,10 +43,9 @@ final class SessionRoutes {
     fields.end();
     return access
         .principalOf(call.request(), token)
-        .thenApply(
-            who ->
-                Responses.json(shown(who))
-                    .addHeader(access.sessions().begin(who, token, isEncrypted(call.request()))));
+        .thenApply(who ->
+            Responses.json(shown(who))
+                .addHeader(access.sessions().begin(who, token, isEncrypted(call.request()))));
   }
 
   private CompletionStage<HttpResponse> who(Call call) {
@@ -57,11 +56,10 @@ final class SessionRoutes {
     }
     return rules
         .user(call)
-        .thenApply(
-            user -> {
-              body.set("groups", Json.tree(new TreeSet<>(user.groups())));
-              return Responses.json(body);
-            });
+        .thenApply(user -> {
+          body.set("groups", Json.tree(new TreeSet<>(user.groups())));
+          return Responses.json(body);
+        });
   }
 
   private CompletionStage<HttpResponse> signOut(Call call) {

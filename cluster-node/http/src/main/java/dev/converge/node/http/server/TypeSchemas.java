@@ -2,9 +2,9 @@ package dev.converge.node.http.server;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.entity.internal.json.Form;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.ApiSpec;
-import dev.converge.entity.internal.json.Form;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
 import dev.converge.node.store.StoreType;
@@ -56,14 +56,13 @@ public final class TypeSchemas {
     for (String name : StoreType.names()) {
       StoreType<?> type = StoreType.named(name);
       operations(type)
-          .forEach(
-              (op, schema) -> {
-                all.add(className(name, op));
-                if (schema.get("properties").has("update")) {
-                  schema.withObjectProperty("properties").set("update", Schemas.named("Operation"));
-                }
-                schemas.put(className(name, op), schema);
-              });
+          .forEach((op, schema) -> {
+            all.add(className(name, op));
+            if (schema.get("properties").has("update")) {
+              schema.withObjectProperty("properties").set("update", Schemas.named("Operation"));
+            }
+            schemas.put(className(name, op), schema);
+          });
       ObjectNode value =
           Schemas.object(
               Map.of("key", Schemas.text(), "type", Schemas.oneOf(name), "value", type.schema()));
@@ -86,11 +85,10 @@ public final class TypeSchemas {
     Map<String, ObjectNode> schemas = new LinkedHashMap<>();
     List<String> all = new ArrayList<>();
     commands(type)
-        .forEach(
-            (command, schema) -> {
-              all.add(className(name, command));
-              schemas.put(className(name, command), schema);
-            });
+        .forEach((command, schema) -> {
+          all.add(className(name, command));
+          schemas.put(className(name, command), schema);
+        });
     schemas.put(className(name, "command"), oneOf(all, "command", type.commands()));
     ObjectNode entity = ApiSpec.schema("Entity");
     entity.withObjectProperty("properties").set("state", Schemas.named(className(name, "state")));

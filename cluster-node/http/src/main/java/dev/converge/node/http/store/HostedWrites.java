@@ -3,14 +3,14 @@ package dev.converge.node.http.store;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.node.http.Call;
 import dev.converge.entity.internal.json.LazyJson;
+import dev.converge.node.http.Call;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.DistributedData;
-import dev.converge.node.store.internal.DuplicateRequestException;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.QuorumNotReachedException;
 import dev.converge.node.store.StoreLimitException;
+import dev.converge.node.store.internal.DuplicateRequestException;
 import dev.converge.node.store.internal.region.RecentRequests.Name;
 import dev.converge.node.store.internal.region.RegionStore;
 import dev.converge.replica.threads.Failures;
@@ -71,12 +71,11 @@ final class HostedWrites {
   CompletionStage<WriteResult> update(Key<?> key, JsonNode operation) {
     ObjectNode fields = operation.<ObjectNode>deepCopy().remove(List.of("key", "delete"));
     return add(new RegionStore.Operation(key.name(), fields))
-        .handle(
-            (applied, error) -> {
-              QuorumNotReachedException late = StoreProblems.late(error);
-              LazyJson value = result(applied, late).value().map(LazyJson::of).orElse(OMITTED);
-              return WriteResult.updated(key, value, late);
-            });
+        .handle((applied, error) -> {
+          QuorumNotReachedException late = StoreProblems.late(error);
+          LazyJson value = result(applied, late).value().map(LazyJson::of).orElse(OMITTED);
+          return WriteResult.updated(key, value, late);
+        });
   }
 
   CompletionStage<WriteResult> delete(String key) {
@@ -86,11 +85,10 @@ final class HostedWrites {
       throw StoreProblems.of(e);
     }
     return add(new RegionStore.Operation(key, null))
-        .handle(
-            (applied, error) -> {
-              QuorumNotReachedException late = StoreProblems.late(error);
-              return WriteResult.deleted(key, result(applied, late).isChange(), late);
-            });
+        .handle((applied, error) -> {
+          QuorumNotReachedException late = StoreProblems.late(error);
+          return WriteResult.deleted(key, result(applied, late).isChange(), late);
+        });
   }
 
   private static RegionStore.Applied result(
@@ -130,18 +128,17 @@ final class HostedWrites {
       CompletableFuture<RegionStore.Applied> result = ofPart.get(i);
       ends[i] =
           sent.get(i)
-              .handle(
-                  (applied, error) -> {
-                    if (error == null) {
-                      return result.complete(applied);
-                    }
-                    if (number == 0
-                        && Failures.cause(error) instanceof DuplicateRequestException repeated
-                        && refused.incrementAndGet() == ends.length) {
-                      throw repeated;
-                    }
-                    return result.completeExceptionally(error);
-                  })
+              .handle((applied, error) -> {
+                if (error == null) {
+                  return result.complete(applied);
+                }
+                if (number == 0
+                    && Failures.cause(error) instanceof DuplicateRequestException repeated
+                    && refused.incrementAndGet() == ends.length) {
+                  throw repeated;
+                }
+                return result.completeExceptionally(error);
+              })
               .toCompletableFuture();
     }
     return CompletableFuture.allOf(ends);

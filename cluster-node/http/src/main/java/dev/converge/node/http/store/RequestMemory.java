@@ -60,11 +60,10 @@ public final class RequestMemory {
           call, name, () -> run.apply(call, name).exceptionally(error -> unknown(call, error)));
     }
     return run.apply(call, null)
-        .thenCompose(
-            outcome ->
-                outcome.key() == null
-                    ? completedFuture(outcome.response())
-                    : once(call, name(call, outcome.key()), () -> completedFuture(outcome)));
+        .thenCompose(outcome ->
+            outcome.key() == null
+                ? completedFuture(outcome.response())
+                : once(call, name(call, outcome.key()), () -> completedFuture(outcome)));
   }
 
   private static RecentRequests.Name name(Call call, String key) {

@@ -1,8 +1,8 @@
 package dev.converge.node.http.store;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.node.http.Call;
 import dev.converge.entity.internal.json.LazyJson;
+import dev.converge.node.http.Call;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -3,6 +3,7 @@ package dev.converge.node.http.store;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.EventStream;
 import dev.converge.node.http.Outbox;
@@ -10,7 +11,6 @@ import dev.converge.node.http.Problem;
 import dev.converge.node.http.StreamEnd;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.Json;
-import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.DistributedData.Change;
@@ -90,16 +90,15 @@ public final class StoreChanges {
               subscription.thenCompose(Subscription::ended).thenRun(outbox::close);
               return Source.completionStage(subscription)
                   .flatMapConcat(_ -> outbox.read())
-                  .watchTermination(
-                      (none, ended) -> {
-                        StreamEnd.then(
-                            ended,
-                            () -> {
-                              subscription.thenAccept(Subscription::close);
-                              backlog.close();
-                            });
-                        return none;
-                      });
+                  .watchTermination((none, ended) -> {
+                    StreamEnd.then(
+                        ended,
+                        () -> {
+                          subscription.thenAccept(Subscription::close);
+                          backlog.close();
+                        });
+                    return none;
+                  });
             })
         .mapMaterializedValue(_ -> NotUsed.getInstance());
   }

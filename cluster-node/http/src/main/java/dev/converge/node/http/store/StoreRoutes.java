@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.causal.CausalCrdt;
+import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.ClientContext;
@@ -20,13 +21,12 @@ import dev.converge.node.http.Workload;
 import dev.converge.node.http.auth.ScopeCheck;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.Json;
-import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.Entry;
+import dev.converge.node.store.StoreType;
 import dev.converge.node.store.internal.NodeStore;
 import dev.converge.node.store.internal.StoreDatabaseException;
-import dev.converge.node.store.StoreType;
 import dev.converge.node.store.internal.region.RegionStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,12 +114,11 @@ public final class StoreRoutes {
   private CompletionStage<HttpResponse> inSession(Call call, String key) {
     ClientContext seen =
         ClientContext.of(call)
-            .orElseThrow(
-                () ->
-                    Problem.badRequest(
-                        "'read=session' requires the request header '"
-                            + Responses.CONTEXT_HEADER
-                            + "' with the value from an earlier response"));
+            .orElseThrow(() ->
+                Problem.badRequest(
+                    "'read=session' requires the request header '"
+                        + Responses.CONTEXT_HEADER
+                        + "' with the value from an earlier response"));
     return store
         .find(key, seen.store(), timeout(call))
         .handle(StoreProblems.orElse(entry -> respond(call, key, entry)))
@@ -180,8 +179,7 @@ public final class StoreRoutes {
   private static CompletionStage<HttpResponse> list(
       Call call, List<Entry> entries, Optional<String> end, boolean values) {
     List<Entry> page = values ? fitting(entries) : entries;
-    Optional<String> last =
-        page.size() == entries.size() ? end : Optional.of(page.getLast().key());
+    Optional<String> last = page.size() == entries.size() ? end : Optional.of(page.getLast().key());
     JsonNode next = last.<JsonNode>map(Json::text).orElse(NullNode.instance);
     Map<String, LazyJson> body = new LinkedHashMap<>();
     // Each entry is rendered as it is sent, because its JSON takes several times its heap.
@@ -267,15 +265,14 @@ public final class StoreRoutes {
   private static LazyJson value(Entry entry, String type) {
     return StoreType.find(type)
         .map(known -> value(entry, known))
-        .orElseThrow(
-            () ->
-                new Problem(
-                    ProblemType.NOT_IMPLEMENTED,
-                    "'"
-                        + entry.key()
-                        + "' has the unknown type "
-                        + type
-                        + ", written by a newer version; upgrade this node"));
+        .orElseThrow(() ->
+            new Problem(
+                ProblemType.NOT_IMPLEMENTED,
+                "'"
+                    + entry.key()
+                    + "' has the unknown type "
+                    + type
+                    + ", written by a newer version; upgrade this node"));
   }
 
   private static <V extends CausalCrdt<V>> LazyJson value(Entry entry, StoreType<V> type) {

@@ -154,14 +154,11 @@ final class StoreWrites {
     }
     return store
         .delete(key, consistency)
-        .handle(
-            (wasThere, error) -> {
-              QuorumNotReachedException late = StoreProblems.late(error);
-              return WriteResult.deleted(
-                  key,
-                  late == null ? wasThere : late.result().filter(TRUE::equals).isPresent(),
-                  late);
-            });
+        .handle((wasThere, error) -> {
+          QuorumNotReachedException late = StoreProblems.late(error);
+          return WriteResult.deleted(
+              key, late == null ? wasThere : late.result().filter(TRUE::equals).isPresent(), late);
+        });
   }
 
   private Outcome outcome(Call call, WriteResult done) {
@@ -299,12 +296,11 @@ final class StoreWrites {
     CompletionStage<WriteResult> run(DistributedData store, Consistency consistency) {
       return store
           .update(key, mutation, consistency)
-          .handle(
-              (value, error) -> {
-                QuorumNotReachedException late = StoreProblems.late(error);
-                V written = late == null ? value : written(late);
-                return WriteResult.updated(key, key.type().lazyJson(written), late);
-              });
+          .handle((value, error) -> {
+            QuorumNotReachedException late = StoreProblems.late(error);
+            V written = late == null ? value : written(late);
+            return WriteResult.updated(key, key.type().lazyJson(written), late);
+          });
     }
 
     @SuppressWarnings("unchecked") // an update of this key came to it

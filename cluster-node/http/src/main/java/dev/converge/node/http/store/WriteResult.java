@@ -1,10 +1,10 @@
 package dev.converge.node.http.store;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
 import dev.converge.node.json.Json;
-import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.QuorumNotReachedException;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +49,6 @@ record WriteResult(
     return late == null
         ? CompletableFuture.completedFuture(this)
         : late.again(StoreRoutes.timeout(call))
-            .handle(
-                (_, error) -> new WriteResult(key, result, value, StoreProblems.late(error)));
+            .handle((_, error) -> new WriteResult(key, result, value, StoreProblems.late(error)));
   }
 }

@@ -3,6 +3,7 @@ package dev.converge.node.http.stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.http.CallerShare;
 import dev.converge.node.http.LargeResponses;
 import dev.converge.node.http.NumbersAsText;
@@ -10,7 +11,6 @@ import dev.converge.node.http.Problem;
 import dev.converge.node.http.UnsentData;
 import dev.converge.node.http.message.WebSocket;
 import dev.converge.node.json.Json;
-import dev.converge.entity.internal.json.LazyJson;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.List;
@@ -94,16 +94,14 @@ final class StreamSocket implements WebSocket.Listener {
     String text = collected.toString(UTF_8);
     collected = new ByteArrayOutputStream();
     return share
-        .subscribe(
-            () -> {
-              boolean continues = session.message(text);
-              return session.loaded().thenApply(_ -> continues);
-            })
-        .thenCompose(
-            continues ->
-                continues
-                    ? completedFuture(null)
-                    : close(WebSocket.POLICY, "too many unread responses"));
+        .subscribe(() -> {
+          boolean continues = session.message(text);
+          return session.loaded().thenApply(_ -> continues);
+        })
+        .thenCompose(continues ->
+            continues
+                ? completedFuture(null)
+                : close(WebSocket.POLICY, "too many unread responses"));
   }
 
   private CompletionStage<Void> close(int code, String reason) {
@@ -117,29 +115,27 @@ final class StreamSocket implements WebSocket.Listener {
         .outbox()
         .next()
         .thenCompose(next -> next.map(this::send).orElseGet(() -> completedFuture(false)))
-        .whenComplete(
-            (continues, error) -> {
-              if (error != null) {
-                socket.close(WebSocket.TRY_LATER, String.valueOf(Problem.of(error).getMessage()));
-              } else if (continues) {
-                sendNext();
-              } else {
-                socket.close(WebSocket.NORMAL, "");
-              }
-            });
+        .whenComplete((continues, error) -> {
+          if (error != null) {
+            socket.close(WebSocket.TRY_LATER, String.valueOf(Problem.of(error).getMessage()));
+          } else if (continues) {
+            sendNext();
+          } else {
+            socket.close(WebSocket.NORMAL, "");
+          }
+        });
   }
 
   private CompletionStage<Boolean> send(StreamSession.Message next) {
     return CompletableFuture.supplyAsync(() -> share.compute(() -> messages(next)), executor)
         .thenCompose(rendering -> rendering)
-        .thenCompose(
-            messages -> {
-              CompletionStage<Boolean> last = completedFuture(!unsent.isClosed());
-              for (WebSocket.Message message : messages) {
-                last = socket.send(() -> message);
-              }
-              return last;
-            });
+        .thenCompose(messages -> {
+          CompletionStage<Boolean> last = completedFuture(!unsent.isClosed());
+          for (WebSocket.Message message : messages) {
+            last = socket.send(() -> message);
+          }
+          return last;
+        });
   }
 
   private List<WebSocket.Message> messages(StreamSession.Message next) {

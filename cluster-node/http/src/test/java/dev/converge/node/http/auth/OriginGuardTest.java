@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.converge.node.config.internal.HttpAccess;
 import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.config.internal.HttpAccess;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.HttpRequest;
@@ -121,10 +121,8 @@ class OriginGuardTest {
       assertThatThrownBy(
               () -> LOCAL.check(request("GET", "Sec-Fetch-Site", site, "Sec-Fetch-Dest", "image")))
           .isInstanceOf(Problem.class);
-      assertThatThrownBy(
-              () ->
-                  LOCAL.check(
-                      request("POST", "Sec-Fetch-Site", site, "Sec-Fetch-Dest", "document")))
+      assertThatThrownBy(() ->
+              LOCAL.check(request("POST", "Sec-Fetch-Site", site, "Sec-Fetch-Dest", "document")))
           .isInstanceOf(Problem.class);
     }
     LOCAL.check(request("GET", "Sec-Fetch-Site", "same-origin", "Sec-Fetch-Dest", "empty"));

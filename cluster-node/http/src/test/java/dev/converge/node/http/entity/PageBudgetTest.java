@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import dev.converge.node.entity.CartType;
-import dev.converge.node.types.GuardedType;
 import dev.converge.entity.internal.builtin.KeyedJson;
+import dev.converge.node.entity.CartType;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
+import dev.converge.node.types.GuardedType;
 import dev.converge.pekko.EntityTestKit;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -168,9 +168,8 @@ class ForwardingTest {
     CompletableFuture<Boolean> released = new CompletableFuture<>();
     Source<ByteString, ?> endless =
         Source.repeat(PIECE)
-            .watchTermination(
-                (none, ended) ->
-                    ScalaStages.plain(ended).handle((done, e) -> released.complete(true)));
+            .watchTermination((none, ended) ->
+                ScalaStages.plain(ended).handle((done, e) -> released.complete(true)));
     HttpResponse response =
         HttpResponse.create().withBody(Body.chunked(MediaTypes.OCTET_STREAM, endless));
     return new Download(

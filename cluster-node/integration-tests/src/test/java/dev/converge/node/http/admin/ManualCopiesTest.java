@@ -55,12 +55,11 @@ class ManualCopiesTest {
   void everyRedirectLeadsFromARemovedPageToAFile() throws IOException {
     assertThat(StaticFiles.resource("manual/redirects.txt")).isPresent();
     Manual.redirects(Files.readString(DOCS.resolve("redirects.txt")))
-        .forEach(
-            (old, target) -> {
-              assertThat(old).matches("[\\w-]+\\.md");
-              assertThat(DOCS.resolve(old)).doesNotExist();
-              assertThat(DOCS.resolve(target.replaceFirst("#.*", ""))).isRegularFile();
-            });
+        .forEach((old, target) -> {
+          assertThat(old).matches("[\\w-]+\\.md");
+          assertThat(DOCS.resolve(old)).doesNotExist();
+          assertThat(DOCS.resolve(target.replaceFirst("#.*", ""))).isRegularFile();
+        });
   }
 
   @Test

@@ -2,8 +2,8 @@ package dev.converge.node.http.auth;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.AccessConfig.AuditLevel;
-import dev.converge.node.config.internal.HttpAccess;
 import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.config.internal.HttpAccess;
 import dev.converge.node.http.RequestSpans;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.admission.AdmissionControl;

@@ -1,12 +1,12 @@
 package dev.converge.node.http.entity;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.node.index.internal.Candidates;
 import dev.converge.node.index.IndexCount;
 import dev.converge.node.index.IndexGroups;
 import dev.converge.node.index.IndexPage;
 import dev.converge.node.index.IndexQuery;
 import dev.converge.node.index.IndexStatus;
+import dev.converge.node.index.internal.Candidates;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityType;
 import java.math.BigDecimal;

@@ -115,10 +115,9 @@ class FeedRoutesTest implements FeedHost {
   public CompletionStage<ResultWithStates> readWithStates(
       FeedCursor from, int limit, Predicate<EntityKey> wanted) {
     return read(from, limit, wanted)
-        .thenApply(
-            result ->
-                new ResultWithStates(
-                    result, Collections.<Object>nCopies(result.page().events().size(), STATE)));
+        .thenApply(result ->
+            new ResultWithStates(
+                result, Collections.<Object>nCopies(result.page().events().size(), STATE)));
   }
 
   /** Has one state, and one entity whose code fails, before the first event. */

@@ -152,11 +152,10 @@ class HttpListenerTest {
           yield request
               .content()
               .read(Duration.ofMinutes(1), body::writeBytes)
-              .handle(
-                  (done, error) ->
-                      HttpResponse.create()
-                          .withStatus(error == null ? 200 : 400)
-                          .withBody(MediaTypes.OCTET_STREAM, body.toByteArray()));
+              .handle((done, error) ->
+                  HttpResponse.create()
+                      .withStatus(error == null ? 200 : 400)
+                      .withBody(MediaTypes.OCTET_STREAM, body.toByteArray()));
         }
       };
     }
@@ -700,12 +699,12 @@ class HttpListenerTest {
     ActorSystem configured =
         system(
             """
-        pekko.http.server {
-          server-header = shop, default-host-header = here, request-timeout = infinite
-          socket-options { tcp-keep-alive = on, so-send-buffer-size = 64 KiB, so-traffic-class = undefined }
-          parsing { uri-parsing-mode = relaxed, max-header-count = 1 }
-        }
-        """);
+            pekko.http.server {
+              server-header = shop, default-host-header = here, request-timeout = infinite
+              socket-options { tcp-keep-alive = on, so-send-buffer-size = 64 KiB, so-traffic-class = undefined }
+              parsing { uri-parsing-mode = relaxed, max-header-count = 1 }
+            }
+            """);
     try (Server server = new Server(configured, PLAIN);
         Socket socket = server.connect()) {
       send(socket, "GET /who?a={[1]} HTTP/1.1\n\n" + post("/echo", "two headers"));

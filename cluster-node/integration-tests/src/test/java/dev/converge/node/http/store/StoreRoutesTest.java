@@ -16,9 +16,9 @@ import dev.converge.node.store.Consistency;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.Entry;
 import dev.converge.node.store.Key;
+import dev.converge.node.store.StoreType;
 import dev.converge.node.store.internal.ReplicatedStore;
 import dev.converge.node.store.internal.StoreLimits;
-import dev.converge.node.store.StoreType;
 import dev.converge.node.store.internal.region.RecentRequests;
 import dev.converge.pekko.NodeClock;
 import java.lang.reflect.Proxy;
@@ -193,11 +193,10 @@ class StoreRoutesTest {
     assertThat(call("DELETE", "/v1/data/k", "").status()).isEqualTo(404);
     assertThat(post("k", "{'type':'orset','op':'add','element':'x'}").status()).isEqualTo(200);
     assertThat(post("k", "{'type':'gcounter','op':'increment'}"))
-        .satisfies(
-            a -> {
-              assertThat(a.status()).isEqualTo(409);
-              assertThat(a.detail()).contains("orset").contains("gcounter");
-            });
+        .satisfies(a -> {
+          assertThat(a.status()).isEqualTo(409);
+          assertThat(a.detail()).contains("orset").contains("gcounter");
+        });
   }
 
   @Test
@@ -265,11 +264,10 @@ class StoreRoutesTest {
     assertThat(post("t", "{'type':'text','op':'delete','index':1,'count':1}").text())
         .contains("\"value\":\"ac\"");
     assertThat(post("t", "{'type':'text','op':'insert','index':3,'text':'x'}"))
-        .satisfies(
-            a -> {
-              assertThat(a.status()).isEqualTo(400);
-              assertThat(a.detail()).contains("index 3", "for length 2");
-            });
+        .satisfies(a -> {
+          assertThat(a.status()).isEqualTo(400);
+          assertThat(a.detail()).contains("index 3", "for length 2");
+        });
     post("l", "{'type':'rga','op':'insert','index':0,'value':{'a':[null]}}");
     post("l", "{'type':'rga','op':'insert','index':0,'value':1}");
     assertThat(post("l", "{'type':'rga','op':'insert','index':1,'value':'x'}").text())
@@ -286,11 +284,10 @@ class StoreRoutesTest {
     assertThat(post("q", "{'type':'boundedcounter','op':'decrement','by':2}").text())
         .contains("\"value\":3");
     assertThat(post("q", "{'type':'boundedcounter','op':'decrement','by':4}"))
-        .satisfies(
-            a -> {
-              assertThat(a.status()).isEqualTo(422);
-              assertThat(a.detail()).contains("rights to 3, but needs 4");
-            });
+        .satisfies(a -> {
+          assertThat(a.status()).isEqualTo(422);
+          assertThat(a.detail()).contains("rights to 3, but needs 4");
+        });
     assertThat(post("q", "{'type':'boundedcounter','op':'transfer','to':'n9','by':3}").text())
         .contains("\"value\":3");
     assertThat(post("q", "{'type':'boundedcounter','op':'decrement'}").status()).isEqualTo(422);

@@ -22,9 +22,9 @@ import dev.converge.node.store.DistributedData.Subscription;
 import dev.converge.node.store.Entry;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.Mutation;
+import dev.converge.node.store.StoreType;
 import dev.converge.node.store.internal.ReplicatedStore;
 import dev.converge.node.store.internal.StoreLimits;
-import dev.converge.node.store.StoreType;
 import dev.converge.pekko.NodeClock;
 import dev.converge.replica.memory.MemoryBudget;
 import java.math.BigInteger;
@@ -232,17 +232,15 @@ class FollowersTest {
             .outbox()
             .next()
             .toCompletableFuture()
-            .thenApply(
-                message ->
-                    message.map(StreamSession.Message::documents).orElseThrow().stream()
-                        .map(document -> Json.read(Json.show(document.tree())))
-                        .map(
-                            json ->
-                                new Told(
-                                    json.get("event").textValue(),
-                                    json.get("subscription").textValue(),
-                                    json.has("present") ? null : json.get("data")))
-                        .toList());
+            .thenApply(message ->
+                message.map(StreamSession.Message::documents).orElseThrow().stream()
+                    .map(document -> Json.read(Json.show(document.tree())))
+                    .map(json ->
+                        new Told(
+                            json.get("event").textValue(),
+                            json.get("subscription").textValue(),
+                            json.has("present") ? null : json.get("data")))
+                    .toList());
       }
 
       @Override

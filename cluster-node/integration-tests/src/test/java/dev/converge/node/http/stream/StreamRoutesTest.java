@@ -122,18 +122,16 @@ class StreamRoutesTest {
     assertThat(told(socket -> socket.sendText(tooLong, true).join()).poll(10, TimeUnit.SECONDS))
         .isEqualTo(reason);
     BlockingQueue<String> inParts =
-        told(
-            socket -> {
-              socket.sendText(tooLong.substring(0, 10_000), false).join();
-              socket.sendText(tooLong.substring(10_000), false).join();
-            });
+        told(socket -> {
+          socket.sendText(tooLong.substring(0, 10_000), false).join();
+          socket.sendText(tooLong.substring(10_000), false).join();
+        });
     assertThat(inParts.poll(10, TimeUnit.SECONDS)).isEqualTo(reason);
     BlockingQueue<String> whole =
-        told(
-            socket -> {
-              socket.sendText(subscribe.substring(0, 10), false).join();
-              socket.sendText(subscribe.substring(10), true).join();
-            });
+        told(socket -> {
+          socket.sendText(subscribe.substring(0, 10), false).join();
+          socket.sendText(subscribe.substring(10), true).join();
+        });
     assertThat(whole.poll(10, TimeUnit.SECONDS)).contains("\"subscription\":\"k\"");
   }
 

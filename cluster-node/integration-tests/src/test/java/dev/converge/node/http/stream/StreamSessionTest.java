@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.entity.internal.builtin.CounterType;
+import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.http.CallerLimits;
 import dev.converge.node.http.CallerShare;
 import dev.converge.node.http.HostedTypes;
@@ -11,14 +12,13 @@ import dev.converge.node.http.entity.FakeEntities;
 import dev.converge.node.http.message.WebSocket;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.Json;
-import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.Key;
+import dev.converge.node.store.StoreType;
 import dev.converge.node.store.internal.ReplicatedStore;
 import dev.converge.node.store.internal.StoreLimits;
-import dev.converge.node.store.StoreType;
 import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.NodeClock;
 import dev.converge.replica.memory.MemoryBudget;
@@ -224,11 +224,10 @@ class StreamSessionTest {
     AtomicBoolean isRendered = new AtomicBoolean();
     session
         .outbox()
-        .add(
-            () -> {
-              isRendered.set(true);
-              return List.of();
-            });
+        .add(() -> {
+          isRendered.set(true);
+          return List.of();
+        });
 
     assertThat(later).as("the socket's end, then the message").hasSize(2);
     while (!later.isEmpty()) {

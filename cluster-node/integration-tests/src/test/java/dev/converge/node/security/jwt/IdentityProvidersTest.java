@@ -193,10 +193,10 @@ class IdentityProvidersTest {
     String rest =
         Loopback.closed(self, folder.resolve("data"))
             + """
-              converge {
-                documents.note {}
-              }
-              """;
+            converge {
+              documents.note {}
+            }
+            """;
     String local = block.replaceAll("(issuer|jwks) = \"https://[^/]+", "$1 = \"" + issuer.origin());
     List<Problem> warnings = new ArrayList<>();
     LoadedConfig config =

@@ -322,18 +322,16 @@ class JwtCredentialsTest {
     String token = issuer.token("alice", "read");
     Principal first = principal(forgetful, token);
     await()
-        .until(
-            () -> {
-              assertThat(principal(forgetful, token)).isSameAs(first);
-              return issuer.asked.get() > 2;
-            });
+        .until(() -> {
+          assertThat(principal(forgetful, token)).isSameAs(first);
+          return issuer.asked.get() > 2;
+        });
 
     issuer.rotate();
     await()
-        .untilAsserted(
-            () ->
-                assertThat(catchThrowable(() -> principal(forgetful, token)))
-                    .hasCauseInstanceOf(RefusedException.class));
+        .untilAsserted(() ->
+            assertThat(catchThrowable(() -> principal(forgetful, token)))
+                .hasCauseInstanceOf(RefusedException.class));
   }
 
   @Test
@@ -344,10 +342,9 @@ class JwtCredentialsTest {
     String token = issuer.sign(issuer.claims().expirationTime(Date.from(expiry)).build());
     principal(credentials, token);
     await()
-        .untilAsserted(
-            () ->
-                assertThat(catchThrowable(() -> principal(credentials, token)))
-                    .hasMessageContaining("the token has expired"));
+        .untilAsserted(() ->
+            assertThat(catchThrowable(() -> principal(credentials, token)))
+                .hasMessageContaining("the token has expired"));
   }
 
   @Test
@@ -357,11 +354,10 @@ class JwtCredentialsTest {
     issuer.isDown = true;
     int before = issuer.asked.get();
     await()
-        .until(
-            () -> {
-              assertThat(principal(forgetful, issuer.token("bob", "read")).name()).isEqualTo("bob");
-              return issuer.asked.get() > before + 1;
-            });
+        .until(() -> {
+          assertThat(principal(forgetful, issuer.token("bob", "read")).name()).isEqualTo("bob");
+          return issuer.asked.get() > before + 1;
+        });
   }
 
   @Test

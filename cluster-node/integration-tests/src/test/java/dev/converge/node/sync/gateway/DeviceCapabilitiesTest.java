@@ -2,9 +2,9 @@ package dev.converge.node.sync.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.internal.Filter;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,21 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.clock.Dot;
-import dev.converge.edge.client.internal.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.internal.core.DeviceState;
 import dev.converge.edge.client.internal.core.EntityRange;
 import dev.converge.edge.client.internal.core.Input;
 import dev.converge.edge.client.internal.value.Moment;
-import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.Limits;
 import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.history.ConflictFormat;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
-import dev.converge.node.history.ConflictFormat;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.replica.memory.MemoryBudget;
@@ -132,15 +132,14 @@ class GatewayHistoriesTest {
     }
     LongStream.range(FIRST, FIRST + histories)
         .parallel()
-        .forEach(
-            seed -> {
-              try {
-                new World(seed, carrier, layout, hasBatches).play();
-              } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError(
-                    "replay with -Dconverge.seed=" + seed + ": " + e.getMessage(), e);
-              }
-            });
+        .forEach(seed -> {
+          try {
+            new World(seed, carrier, layout, hasBatches).play();
+          } catch (AssertionError | RuntimeException e) {
+            throw new AssertionError(
+                "replay with -Dconverge.seed=" + seed + ": " + e.getMessage(), e);
+          }
+        });
   }
 
   private record Event(long at, long order, Runnable what) implements Comparable<Event> {
@@ -401,21 +400,20 @@ class GatewayHistoriesTest {
       }
 
       private void deliver(CompletionStage<byte[]> response, SyncLink.Responses all) {
-        response.thenAccept(
-            bytes -> {
-              downAt =
-                  carry(
-                      downAt,
-                      () ->
-                          to(
-                              phone,
-                              new Input.Received(number, FrameCodec.read(bytes, Limits.DEFAULT))));
+        response.thenAccept(bytes -> {
+          downAt =
               carry(
-                  now,
+                  downAt,
                   () ->
-                      Optional.ofNullable(all.next(bytes.length))
-                          .ifPresent(next -> deliver(next, all)));
-            });
+                      to(
+                          phone,
+                          new Input.Received(number, FrameCodec.read(bytes, Limits.DEFAULT))));
+          carry(
+              now,
+              () ->
+                  Optional.ofNullable(all.next(bytes.length))
+                      .ifPresent(next -> deliver(next, all)));
+        });
       }
 
       private long carry(long notBefore, Runnable arrival) {
@@ -547,9 +545,8 @@ class GatewayHistoriesTest {
       }
       phones.forEach(this::checkEnd);
       Map<EntityName, List<String>> stored = new TreeMap<>();
-      ENTITIES.forEach(
-          it ->
-              stored.put(it, nodes.get(0).partitionOf(it.id()).replica("tags|" + it.id()).state()));
+      ENTITIES.forEach(it ->
+          stored.put(it, nodes.get(0).partitionOf(it.id()).replica("tags|" + it.id()).state()));
       assertWhole(stored, "the cluster");
       sockets.values().forEach(socket -> socket.link.close());
     }
@@ -594,12 +591,11 @@ class GatewayHistoriesTest {
     private void assertWhole(Map<EntityName, List<String>> states, String where) {
       for (Map<String, EntityName> batch : batches) {
         Set<Boolean> isShown = new HashSet<>();
-        batch.forEach(
-            (tag, entity) -> {
-              if (states.containsKey(entity)) {
-                isShown.add(states.get(entity).contains(tag));
-              }
-            });
+        batch.forEach((tag, entity) -> {
+          if (states.containsKey(entity)) {
+            isShown.add(states.get(entity).contains(tag));
+          }
+        });
         if (isShown.size() > 1) {
           throw new AssertionError(
               "%s has part of %s at %s: %s".formatted(where, batch, now, states));
@@ -635,11 +631,10 @@ class GatewayHistoriesTest {
     private void check(SimulatedPhone phone) {
       checkBatches(phone);
       Map<EntityName, List<String>> views = new HashMap<>();
-      phone.made.forEach(
-          (tag, entity) ->
-              assertThat(Collections.frequency(views.computeIfAbsent(entity, phone::view), tag))
-                  .as("%s shows %s in %s at %s", phone.name, tag, views.get(entity), now)
-                  .isBetween(wasPutBack || wasDenied(phone, entity) ? 0 : 1, 1));
+      phone.made.forEach((tag, entity) ->
+          assertThat(Collections.frequency(views.computeIfAbsent(entity, phone::view), tag))
+              .as("%s shows %s in %s at %s", phone.name, tag, views.get(entity), now)
+              .isBetween(wasPutBack || wasDenied(phone, entity) ? 0 : 1, 1));
     }
 
     private boolean wasDenied(SimulatedPhone phone, EntityName entity) {
@@ -657,11 +652,10 @@ class GatewayHistoriesTest {
             nodes.get(0).partitionOf(entity.id()).replica("tags|" + entity.id()).state();
         // A device deletes its safe writes to a denied entity, and so cannot send them again.
         int least = wasPutBack && wasDenied(phone, entity) ? 0 : 1;
-        phone.made.forEach(
-            (tag, where) ->
-                assertThat(Collections.frequency(all, tag))
-                    .as("%s in %s", tag, entity)
-                    .isBetween(where.equals(entity) ? least : 0, where.equals(entity) ? 1 : 0));
+        phone.made.forEach((tag, where) ->
+            assertThat(Collections.frequency(all, tag))
+                .as("%s in %s", tag, entity)
+                .isBetween(where.equals(entity) ? least : 0, where.equals(entity) ? 1 : 0));
         phone.refused.forEach(tag -> assertThat(all).as("refused writes").doesNotContain(tag));
         if (narrowed.contains(phone.name) && entity.id().startsWith("south/")) {
           assertThat(phone.view(entity)).as("denied %s at %s", entity, phone.name).isEmpty();

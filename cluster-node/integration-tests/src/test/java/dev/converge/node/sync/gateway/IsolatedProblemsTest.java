@@ -4,11 +4,11 @@ import static dev.converge.node.sync.gateway.Caller.item;
 import static dev.converge.node.sync.gateway.Caller.user;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.edge.protocol.internal.EntityState;
-import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.Verdict.Is;
+import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Role;
@@ -54,10 +54,8 @@ class IsolatedProblemsTest {
     phone.who = user("ada", Role.WRITE, "tags:north/");
     phone.hello(ALL, Filter.of("tags", "south/a"));
     assertThat(phone.send(new Frame.Got(1, null, List.of(ALL, Filter.of("tags", "south/a")), 0)))
-        .isCompletedWithValueMatching(
-            answer ->
-                answer.size() == 1
-                    && items((Frame.Changes) answer.get(0)).equals(List.of("north/a")));
+        .isCompletedWithValueMatching(answer ->
+            answer.size() == 1 && items((Frame.Changes) answer.get(0)).equals(List.of("north/a")));
   }
 
   @Test

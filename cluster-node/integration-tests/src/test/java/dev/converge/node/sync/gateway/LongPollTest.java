@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.Limits;
 import dev.converge.node.security.access.Principal;
@@ -26,13 +26,12 @@ class LongPollTest {
   private Runnable meanwhile = () -> {};
 
   private final SimulatedGateway node =
-      new SimulatedGateway(
-          () -> {
-            Runnable now = meanwhile;
-            meanwhile = () -> {};
-            now.run();
-            return 1_000_000;
-          });
+      new SimulatedGateway(() -> {
+        Runnable now = meanwhile;
+        meanwhile = () -> {};
+        now.run();
+        return 1_000_000;
+      });
   private final Gateway gateway = node.gateway;
 
   private CompletableFuture<List<Frame>> ask(String session, Frame frame) {

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.Digest;
 import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.Verdict;
 import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.sync.partition.LogMatch;
 import dev.converge.pekko.SessionToken;
@@ -268,17 +268,16 @@ class LostHistoryTest {
             8L, new LogMatch(6, true),
             9L, new LogMatch(6, true),
             10L, new LogMatch(6, true));
-    expected.forEach(
-        (lsn, match) ->
-            assertThat(
-                    LogMatch.of(
-                        lsn,
-                        50,
-                        from ->
-                            Optional.ofNullable(log.ceilingEntry(from))
-                                .map(row -> new LogMatch.Row(row.getKey(), row.getValue()))))
-                .as("at %s", lsn)
-                .isEqualTo(match));
+    expected.forEach((lsn, match) ->
+        assertThat(
+                LogMatch.of(
+                    lsn,
+                    50,
+                    from ->
+                        Optional.ofNullable(log.ceilingEntry(from))
+                            .map(row -> new LogMatch.Row(row.getKey(), row.getValue()))))
+            .as("at %s", lsn)
+            .isEqualTo(match));
   }
 
   @Test

@@ -3,14 +3,14 @@ package dev.converge.node.sync.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteName;
 import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.Limits;
-import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.WriteItem;
-import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
@@ -206,13 +206,12 @@ class OverloadedGatewayTest {
     String place = SessionToken.EMPTY.text();
     sessions.all().stream()
         .filter(open -> open.id().equals(growing))
-        .forEach(
-            open ->
-                open.state()
-                    .decided(
-                        IntStream.rangeClosed(1, 5_000)
-                            .mapToObj(n -> Verdict.applied(new WriteName("r", n), place))
-                            .toList()));
+        .forEach(open ->
+            open.state()
+                .decided(
+                    IntStream.rangeClosed(1, 5_000)
+                        .mapToObj(n -> Verdict.applied(new WriteName("r", n), place))
+                        .toList()));
 
     sessions.expire(now);
     assertThat(sessions.all()).extracting(OpenSession::id).containsExactly(small);

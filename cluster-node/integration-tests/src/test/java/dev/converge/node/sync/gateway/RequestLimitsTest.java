@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.Verdict;
-import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.edge.protocol.internal.Filter;
+import dev.converge.edge.protocol.internal.FrameCodec;
+import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Role;

@@ -3,13 +3,13 @@ package dev.converge.node.sync.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.CausalContext;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.WriteName;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.Limits;
-import dev.converge.edge.protocol.WriteName;
 import dev.converge.engine.event.OriginId;
 import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.metrics.SyncMetrics;
@@ -126,10 +126,9 @@ class RoutedPollTest {
   void aDefectIsCountedAndTheListResponds() {
     long before = FastPath.ROUTED_POLL.unexpectedFailures();
     CompletableFuture<List<Frame>> poll =
-        pollThatFailsOnce(
-            () -> {
-              throw new IllegalStateException("a defect");
-            });
+        pollThatFailsOnce(() -> {
+          throw new IllegalStateException("a defect");
+        });
     assertThat(changes(poll).items()).extracting(EntityState::id).containsExactly("north/b");
     assertThat(FastPath.ROUTED_POLL.unexpectedFailures()).isEqualTo(before + 1);
   }
@@ -137,10 +136,9 @@ class RoutedPollTest {
   @Test
   void aFatalErrorFailsThePoll() {
     CompletableFuture<List<Frame>> poll =
-        pollThatFailsOnce(
-            () -> {
-              throw new OutOfMemoryError("simulated");
-            });
+        pollThatFailsOnce(() -> {
+          throw new OutOfMemoryError("simulated");
+        });
     assertThat(poll.orTimeout(30, TimeUnit.SECONDS).join())
         .singleElement()
         .isInstanceOfSatisfying(

@@ -5,10 +5,10 @@ import static dev.converge.node.sync.gateway.Caller.user;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.internal.Parts;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.internal.Filter;
+import dev.converge.edge.protocol.internal.Parts;
 import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;

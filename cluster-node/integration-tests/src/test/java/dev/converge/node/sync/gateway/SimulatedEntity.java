@@ -111,11 +111,10 @@ final class SimulatedEntity implements EntityRef<Tag, Tag, List<String>> {
   private EntityAnswer<List<String>> decided(Tag command, RunOptions options) {
     if (counted(options).isEmpty()) {
       admit(command, options)
-          .ifPresent(
-              context -> {
-                store(command, options, context, null);
-                requireTimelyCommit(node);
-              });
+          .ifPresent(context -> {
+            store(command, options, context, null);
+            requireTimelyCommit(node);
+          });
     }
     return answer(counted(options));
   }
@@ -257,12 +256,11 @@ final class SimulatedEntity implements EntityRef<Tag, Tag, List<String>> {
       return CompletableFuture.failedFuture(
           new RequestReusedException(Objects.requireNonNull(options.request())));
     }
-    return node.writeGate.thenApply(
-        now ->
-            answer(
-                List.of(
-                    node.replica(key)
-                        .find(Objects.requireNonNull(options.request()))
-                        .orElseThrow(() -> new CommandRefusedException("no conflict is open")))));
+    return node.writeGate.thenApply(now ->
+        answer(
+            List.of(
+                node.replica(key)
+                    .find(Objects.requireNonNull(options.request()))
+                    .orElseThrow(() -> new CommandRefusedException("no conflict is open")))));
   }
 }

@@ -3,20 +3,20 @@ package dev.converge.node.sync.gateway;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.edge.client.internal.core.DeviceState;
-import dev.converge.edge.client.internal.core.DeviceSync;
-import dev.converge.edge.client.internal.core.Effect;
 import dev.converge.edge.client.core.EntityName;
-import dev.converge.edge.client.internal.core.Input;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.core.Status;
+import dev.converge.edge.client.internal.core.DeviceState;
+import dev.converge.edge.client.internal.core.DeviceSync;
+import dev.converge.edge.client.internal.core.Effect;
+import dev.converge.edge.client.internal.core.Input;
+import dev.converge.edge.client.internal.store.MemoryStore;
 import dev.converge.edge.client.internal.value.DeviceIdentity;
 import dev.converge.edge.client.internal.value.Moment;
-import dev.converge.edge.client.internal.store.MemoryStore;
+import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.BatchPart;
 import dev.converge.edge.protocol.internal.EntityState;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.node.json.Json;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -91,17 +91,16 @@ final class SimulatedPhone {
     Map<String, EntityName> tags = new TreeMap<>();
     List<Input.Command> parts = new ArrayList<>();
     ArrayNode wrappers = Json.array();
-    commands.forEach(
-        (entity, command) -> {
-          String tag = name + "." + parts.size();
-          JsonNode wrapper =
-              new BatchPart(parts.size(), commands.size(), command(entity, command, tag)).wrapper();
-          wrappers.add(wrapper);
-          parts.add(new Input.Command(entity, 1, wrapper.toString().length()));
-          if (made.containsKey(tag)) {
-            tags.put(tag, entity);
-          }
-        });
+    commands.forEach((entity, command) -> {
+      String tag = name + "." + parts.size();
+      JsonNode wrapper =
+          new BatchPart(parts.size(), commands.size(), command(entity, command, tag)).wrapper();
+      wrappers.add(wrapper);
+      parts.add(new Input.Command(entity, 1, wrapper.toString().length()));
+      if (made.containsKey(tag)) {
+        tags.put(tag, entity);
+      }
+    });
     take(new Input.Batch(parts), wrappers);
     return tags;
   }
@@ -139,11 +138,10 @@ final class SimulatedPhone {
           save.writes().stream()
               .filter(write -> write.status() == Status.REFUSED)
               .map(this::tagOf)
-              .forEach(
-                  tag -> {
-                    made.remove(tag);
-                    refused.add(tag);
-                  });
+              .forEach(tag -> {
+                made.remove(tag);
+                refused.add(tag);
+              });
           inputs.add(new Input.Stored());
         } else if (effect instanceof Effect.Open open) {
           network.open(this, open.link(), open.gateway());

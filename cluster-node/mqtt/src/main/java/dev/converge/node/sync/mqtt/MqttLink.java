@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.converge.edge.internal.mqtt.Packet;
 import dev.converge.edge.internal.mqtt.Reassembly;
 import dev.converge.edge.internal.mqtt.Topics;
-import dev.converge.edge.protocol.internal.Compression;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.Compression;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.FrameProblem;
 import dev.converge.node.http.Problem;
@@ -79,26 +79,24 @@ final class MqttLink {
   }
 
   void start() {
-    authenticated(
-        who -> {
-          SyncLink link = context.gateway().linkOf(device, who, "mqtt");
-          admitted.complete(new Admitted(who, link));
-          push(link);
-        });
+    authenticated(who -> {
+      SyncLink link = context.gateway().linkOf(device, who, "mqtt");
+      admitted.complete(new Admitted(who, link));
+      push(link);
+    });
   }
 
   private void authenticated(Consumer<Principal> then) {
     context
         .tokens()
         .admit(token)
-        .whenComplete(
-            (who, error) -> {
-              if (error != null) {
-                refuse(notAdmitted(Failures.cause(error)));
-              } else if (!isClosed.get()) {
-                then.accept(who);
-              }
-            });
+        .whenComplete((who, error) -> {
+          if (error != null) {
+            refuse(notAdmitted(Failures.cause(error)));
+          } else if (!isClosed.get()) {
+            then.accept(who);
+          }
+        });
   }
 
   /** Tells a wrong token from one that cannot be checked now, as when its partition is closed. */
@@ -110,16 +108,14 @@ final class MqttLink {
   }
 
   private void ifStillAllowed(Consumer<SyncLink> then) {
-    admitted.thenAccept(
-        first ->
-            authenticated(
-                who -> {
-                  if (who.equals(first.who())) {
-                    then.accept(first.link());
-                  } else {
-                    refuse(Frame.Problem.HELLO_FIRST, "the token's permissions have changed");
-                  }
-                }));
+    admitted.thenAccept(first ->
+        authenticated(who -> {
+          if (who.equals(first.who())) {
+            then.accept(first.link());
+          } else {
+            refuse(Frame.Problem.HELLO_FIRST, "the token's permissions have changed");
+          }
+        }));
   }
 
   /** Handles a packet. Called by one thread. */
@@ -177,15 +173,14 @@ final class MqttLink {
           "messages in flight have exhausted their share of converge.memory.budget");
     }
     if (message != null) {
-      ifStillAllowed(
-          link ->
-              link.respond(message)
-                  .thenAcceptAsync(
-                      response -> {
-                        send(response);
-                        work(1);
-                      },
-                      context.scheduler()));
+      ifStillAllowed(link ->
+          link.respond(message)
+              .thenAcceptAsync(
+                  response -> {
+                    send(response);
+                    work(1);
+                  },
+                  context.scheduler()));
     }
   }
 

@@ -1,7 +1,6 @@
 package dev.converge.projection.query.internal;
 
 import dev.converge.projection.query.FeedOffset;
-
 import java.io.NotSerializableException;
 import java.util.Arrays;
 import java.util.Base64;

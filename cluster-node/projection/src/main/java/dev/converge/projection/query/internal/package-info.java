@@ -1,6 +1,4 @@
-/**
- * The serializer of the read journal's offsets.
- */
+/** The serializer of the read journal's offsets. */
 @NullMarked
 package dev.converge.projection.query.internal;
 

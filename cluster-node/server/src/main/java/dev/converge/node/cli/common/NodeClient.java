@@ -172,10 +172,9 @@ public final class NodeClient {
         .build()
         .send(method, path, body, handler)
         .toCompletableFuture()
-        .exceptionally(
-            error -> {
-              throw new CompletionException(new IOException(reason(error), error));
-            });
+        .exceptionally(error -> {
+          throw new CompletionException(new IOException(reason(error), error));
+        });
   }
 
   private static Response response(int status, byte[] body) {

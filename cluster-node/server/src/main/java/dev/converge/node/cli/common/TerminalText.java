@@ -1,8 +1,8 @@
 package dev.converge.node.cli.common;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.node.json.Json;
 import dev.converge.entity.internal.platform.Printable;
+import dev.converge.node.json.Json;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -41,11 +41,10 @@ final class ChildProcess {
     ChildProcess child = new ChildProcess(builder.start(), name, log);
     child.reader.start();
     exitCode(child.process)
-        .thenAccept(
-            code -> {
-              child.awaitOutput();
-              onExit.accept(code);
-            });
+        .thenAccept(code -> {
+          child.awaitOutput();
+          onExit.accept(code);
+        });
     return child;
   }
 

@@ -94,11 +94,11 @@ public final class DevUsers implements AutoCloseable {
   /** Returns the settings, in HOCON, with which a node accepts the users and the operator. */
   public static String settings(URI url, Path data) {
     return """
-        converge.security {
-          tokens-file = %s
-          jwt { issuer = "%s", jwks = "%s/keys", audience = %s, audience-claim = aud, default-role = write }
-        }
-        """
+    converge.security {
+      tokens-file = %s
+      jwt { issuer = "%s", jwks = "%s/keys", audience = %s, audience-claim = aud, default-role = write }
+    }
+    """
         .formatted(
             LocalLayout.quoted(LocalSecurity.tokensFile(data)), url, url, DevIssuer.AUDIENCE);
   }

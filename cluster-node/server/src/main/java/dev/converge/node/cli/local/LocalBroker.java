@@ -67,11 +67,10 @@ public final class LocalBroker implements AutoCloseable {
       throws StartupException, InterruptedException {
     File program =
         program()
-            .orElseThrow(
-                () ->
-                    new StartupException(
-                        "The Mosquitto MQTT broker was not found. Install it: apt install mosquitto,"
-                            + " or brew install mosquitto."));
+            .orElseThrow(() ->
+                new StartupException(
+                    "The Mosquitto MQTT broker was not found. Install it: apt install mosquitto,"
+                        + " or brew install mosquitto."));
     List<String> lines =
         new ArrayList<>(
             List.of(

@@ -150,11 +150,10 @@ public record LocalLayout(
         .append(asksForTokens() ? "" : "converge.security.without-token = operate\n")
         .append(topology.defaultsText())
         .append(signInPort.isPresent() ? DevUsers.DEFAULTS : "");
-    settings.ifPresent(
-        file ->
-            text.append("include required(file(")
-                .append(ConfigUtil.quoteString(file.toAbsolutePath().toString()))
-                .append("))\n"));
+    settings.ifPresent(file ->
+        text.append("include required(file(")
+            .append(ConfigUtil.quoteString(file.toAbsolutePath().toString()))
+            .append("))\n"));
     text.append("converge {\n  node.name = ").append(name(n));
     text.append("\n  node.data-dir = ").append(quoted(folder(n)));
     // Shorter than the launcher's own patience, so that a node ends itself before it is killed.

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.ConfigUtil;
 import dev.converge.node.cli.launch.JvmOptions;
-import dev.converge.node.lifecycle.internal.DataFolderLock;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.lifecycle.internal.DataFolderLock;
 import dev.converge.node.security.AtomicFiles;
 import dev.converge.replica.journal.DatabaseAddress;
 import java.io.BufferedReader;

@@ -53,13 +53,12 @@ final class ReadyProbe implements AutoCloseable {
   }
 
   private void askAll() {
-    runsByNode.forEach(
-        (node, run) -> {
-          URI url = layout.url(node);
-          if (isListening(url) && isReady(url) && runsByNode.remove(node, run)) {
-            onReady.accept(node, run);
-          }
-        });
+    runsByNode.forEach((node, run) -> {
+      URI url = layout.url(node);
+      if (isListening(url) && isReady(url) && runsByNode.remove(node, run)) {
+        onReady.accept(node, run);
+      }
+    });
   }
 
   /** Costs far less than a failed request, and starting nodes need the CPU. */

@@ -4,8 +4,8 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigValueFactory;
 import dev.converge.edge.client.internal.mqtt.MqttTransport;
 import dev.converge.edge.client.internal.shell.HttpTransport;
-import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.client.internal.shell.WebSocketTransport;
+import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.internal.mqtt.Broker;
 import dev.converge.node.cli.common.Addresses;
 import dev.converge.node.cli.common.Columns;
@@ -171,13 +171,12 @@ public final class ProbeCommand implements Callable<Integer> {
                     ? " did not open a change stream"
                     : " sent its initial state after " + shown(time)));
       }
-      return rounds(
-          () -> {
-            List<Result> results = probe.round();
-            return new ProbeRound(
-                results.stream().allMatch(result -> isHealthy(result, nodes)),
-                Columns.lines(table(results, nodes)));
-          });
+      return rounds(() -> {
+        List<Result> results = probe.round();
+        return new ProbeRound(
+            results.stream().allMatch(result -> isHealthy(result, nodes)),
+            Columns.lines(table(results, nodes)));
+      });
     }
   }
 

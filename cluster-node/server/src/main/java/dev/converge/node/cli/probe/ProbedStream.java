@@ -48,12 +48,11 @@ final class ProbedStream implements AutoCloseable {
     watch
         .start(client, this::received)
         .ended()
-        .whenComplete(
-            (_, rejection) -> {
-              if (rejection != null) {
-                Scheduler.common().later(PAUSE, this::subscribe);
-              }
-            });
+        .whenComplete((_, rejection) -> {
+          if (rejection != null) {
+            Scheduler.common().later(PAUSE, this::subscribe);
+          }
+        });
   }
 
   private synchronized void connects() {

@@ -127,11 +127,10 @@ record CsvColumns(@Nullable Column id, List<Column> fields, List<Integer> unname
     used.stream()
         .filter(one -> isPath(one, options, type) && !isNested(one, used, options, type))
         .findFirst()
-        .ifPresent(
-            one ->
-                notices.accept(
-                    ("The column " + quoted(one.name()) + " is not nested, because its parent is a")
-                        + " column too. To nest it, pass --ignore or --rename for the parent."));
+        .ifPresent(one ->
+            notices.accept(
+                ("The column " + quoted(one.name()) + " is not nested, because its parent is a")
+                    + " column too. To nest it, pass --ignore or --rename for the parent."));
     return columns;
   }
 

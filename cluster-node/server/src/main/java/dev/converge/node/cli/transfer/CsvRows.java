@@ -98,27 +98,25 @@ final class CsvRows implements RowSource {
   private void detectNotation(ImportOptions options) throws IOException {
     List<Column> evident =
         usedColumns().stream()
-            .filter(
-                column ->
-                    (column.type() == CellType.NUMBER && options.decimal == null)
-                        || (column.type() == CellType.DATE && options.dateOrder == null))
+            .filter(column ->
+                (column.type() == CellType.NUMBER && options.decimal == null)
+                    || (column.type() == CellType.DATE && options.dateOrder == null))
             .toList();
     DecimalEvidence numbers = new DecimalEvidence();
     DateEvidence dates = new DateEvidence();
     if (!evident.isEmpty()) {
-      read(
-          origin -> {
-            if (!hasExpectedWidth(origin.cells())) {
-              return;
-            }
-            for (Column column : evident) {
-              if (column.type() == CellType.DATE) {
-                dates.add(origin.place(), column.value(origin.cells()));
-              } else if (origin.kind(column.heading().position()) == Kind.TEXT) {
-                numbers.add(origin, column.value(origin.cells()));
-              }
-            }
-          });
+      read(origin -> {
+        if (!hasExpectedWidth(origin.cells())) {
+          return;
+        }
+        for (Column column : evident) {
+          if (column.type() == CellType.DATE) {
+            dates.add(origin.place(), column.value(origin.cells()));
+          } else if (origin.kind(column.heading().position()) == Kind.TEXT) {
+            numbers.add(origin, column.value(origin.cells()));
+          }
+        }
+      });
     }
     values.useNotation(
         options.decimal == null ? numbers.mark() : options.decimal,
@@ -138,19 +136,18 @@ final class CsvRows implements RowSource {
             isHeaderGuessed,
             notices);
     AtomicLong toSkip = new AtomicLong(skipRows == null ? 0 : skipRows);
-    table.read(
-        row -> {
-          if (isData(row.cells()) && toSkip.getAndDecrement() <= 0) {
-            units.add(row);
+    table.read(row -> {
+      if (isData(row.cells()) && toSkip.getAndDecrement() <= 0) {
+        units.add(row);
 
-            last.addLast(row);
-            if (last.size() > held) {
-              totals.add(last.getFirst());
-              noteSubtotal(last.getFirst());
-              consumer.accept(last.removeFirst());
-            }
-          }
-        });
+        last.addLast(row);
+        if (last.size() > held) {
+          totals.add(last.getFirst());
+          noteSubtotal(last.getFirst());
+          consumer.accept(last.removeFirst());
+        }
+      }
+    });
     units.finish();
     if (footerRows == null && !last.isEmpty()) {
       totals.requireData(last.getLast());

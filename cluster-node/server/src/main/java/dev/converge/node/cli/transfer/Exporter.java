@@ -44,13 +44,12 @@ public final class Exporter {
   public void writeTo(Writer out, FileFormat format, boolean hasBom) throws IOException {
     checkAccess();
     if (format == FileFormat.JSONL) {
-      readAll(
-          (id, state) -> {
-            ObjectNode line = Json.object().put("id", id);
-            line.set("state", state);
-            out.write(ExactJson.show(line));
-            out.write('\n');
-          });
+      readAll((id, state) -> {
+        ObjectNode line = Json.object().put("id", id);
+        line.set("state", state);
+        out.write(ExactJson.show(line));
+        out.write('\n');
+      });
       return;
     }
     try (CsvExport csv = new CsvExport(builtIn)) {

@@ -99,14 +99,13 @@ record SheetTable(Workbook book, Sheet sheet, CsvHeader header) implements Table
     int first = options.headerLine == null ? 1 : options.headerLine;
     List<Sheet.Row> head = new ArrayList<>();
     long[] characters = {0};
-    sheet.read(
-        row -> {
-          if (row.number() >= first) {
-            head.add(row);
-            row.cells().forEach(cell -> characters[0] += 1 + cell.text().length());
-          }
-          return head.size() < HeaderSearch.SAMPLE && characters[0] < HEAD_CHARACTERS;
-        });
+    sheet.read(row -> {
+      if (row.number() >= first) {
+        head.add(row);
+        row.cells().forEach(cell -> characters[0] += 1 + cell.text().length());
+      }
+      return head.size() < HeaderSearch.SAMPLE && characters[0] < HEAD_CHARACTERS;
+    });
     return head;
   }
 
@@ -123,13 +122,12 @@ record SheetTable(Workbook book, Sheet sheet, CsvHeader header) implements Table
 
   @Override
   public void read(OriginConsumer consumer) throws IOException {
-    sheet.read(
-        row -> {
-          if (row.number() >= header.line()) {
-            consumer.accept(origin(row, header.cells().size()));
-          }
-          return true;
-        });
+    sheet.read(row -> {
+      if (row.number() >= header.line()) {
+        consumer.accept(origin(row, header.cells().size()));
+      }
+      return true;
+    });
   }
 
   @Override

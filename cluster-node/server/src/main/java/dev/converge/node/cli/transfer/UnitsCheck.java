@@ -74,10 +74,8 @@ final class UnitsCheck {
                   rows.get(0).capitalizedPlace(), quoted(first), quoted(column.heading().name()));
       if (isHeaderGuessed
           || columns.stream()
-              .anyMatch(
-                  other ->
-                      other.heading().position() != column.heading().position()
-                          && standsOut(other))) {
+              .anyMatch(other ->
+                  other.heading().position() != column.heading().position() && standsOut(other))) {
         throw new TransferException(
             finding
                 + ", and may contain units, or be the header."

@@ -74,18 +74,17 @@ class LocalRegionsTest {
     assertThatThrownBy(() -> new LocalRegions(3, 6, GIVEN))
         .hasMessage("--workers must be from 1 to 5 with 3 regions, not 6");
     LocalRegions three = new LocalRegions(1, 3, GIVEN);
-    assertThatThrownBy(
-            () ->
-                new LocalLayout(
-                    3,
-                    folder,
-                    9005,
-                    9000,
-                    Optional.empty(),
-                    false,
-                    OptionalInt.empty(),
-                    OptionalInt.empty(),
-                    three))
+    assertThatThrownBy(() ->
+            new LocalLayout(
+                3,
+                folder,
+                9005,
+                9000,
+                Optional.empty(),
+                false,
+                OptionalInt.empty(),
+                OptionalInt.empty(),
+                three))
         .hasMessageContaining("must be at least 6 apart");
   }
 

@@ -50,7 +50,8 @@ class StatusCommandTest {
         """
         {"node": "n1", "alarms": [
           {"kind": "damaged", "type": "cart", "id": "ada", "detail": "bad checksum"},
-          {"kind": "link-compacted", "peer": "n2", "detail": "rows are missing"}]}""";
+          {"kind": "link-compacted", "peer": "n2", "detail": "rows are missing"}]}\
+        """;
     server.createContext("/v1/status", exchange -> respond(exchange, report));
     assertThat(status("--fail-on-alarm")).isEqualTo(1);
     assertThat(out.toString())

@@ -65,12 +65,11 @@ class CsvExportTest {
 
   private void assertRoundTrip(Map<String, JsonNode> documents) throws IOException {
     List<String> expected = new ArrayList<>();
-    documents.forEach(
-        (id, fields) -> {
-          ObjectNode command = RowCommand.named("replace");
-          command.set("fields", fields);
-          expected.add(id + " " + new String(ExactJson.sorted(command), UTF_8));
-        });
+    documents.forEach((id, fields) -> {
+      ObjectNode command = RowCommand.named("replace");
+      command.set("fields", fields);
+      expected.add(id + " " + new String(ExactJson.sorted(command), UTF_8));
+    });
     Path file = Files.writeString(folder.resolve("notes.csv"), export(documents));
     assertThat(Fixtures.read(Fixtures.NOTE, file).steps()).isEqualTo(expected);
   }

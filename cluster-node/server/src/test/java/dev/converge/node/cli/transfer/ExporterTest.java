@@ -44,15 +44,14 @@ class ExporterTest {
   private void export(Map<String, JsonNode> routes) throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    routes.forEach(
-        (path, body) ->
-            server.createContext(
-                path,
-                exchange -> {
-                  exchange.sendResponseHeaders(200, 0);
-                  exchange.getResponseBody().write(Json.write(body));
-                  exchange.close();
-                }));
+    routes.forEach((path, body) ->
+        server.createContext(
+            path,
+            exchange -> {
+              exchange.sendResponseHeaders(200, 0);
+              exchange.getResponseBody().write(Json.write(body));
+              exchange.close();
+            }));
     server.start();
     URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     try (ConvergeClient client = ConvergeClient.of(url)) {

@@ -3,10 +3,10 @@ package dev.converge.node.security.access;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.entity.HostedType;
 import dev.converge.pekko.EntityRef;
 import dev.converge.replica.entity.command.CommandGuard;
-import dev.converge.entity.internal.types.Keys;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -4,8 +4,8 @@ import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.internal.RuleSettings;
 import dev.converge.node.entity.HostedType;
-import dev.converge.node.lifecycle.internal.OptionalLibrary;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.lifecycle.internal.OptionalLibrary;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
@@ -26,10 +26,9 @@ public interface AccessRulesProvider {
     String feature = settings.access().rules().isEmpty() ? "a document schema" : "converge.access";
     return ServiceLoader.load(AccessRulesProvider.class, AccessRulesProvider.class.getClassLoader())
         .findFirst()
-        .orElseThrow(
-            () ->
-                new StartupException(
-                    OptionalLibrary.message(feature, "dev.converge:converge-node-access")));
+        .orElseThrow(() ->
+            new StartupException(
+                OptionalLibrary.message(feature, "dev.converge:converge-node-access")));
   }
 
   /**

@@ -88,14 +88,13 @@ public record Chain(List<Link> links) {
           CompletableFuture<Void> step =
               source.apply(key).thenAccept(this::add).toCompletableFuture();
           if (!step.isDone() || step.isCompletedExceptionally()) {
-            step.whenComplete(
-                (_, error) -> {
-                  if (error == null) {
-                    run(source, result);
-                  } else {
-                    result.completeExceptionally(error);
-                  }
-                });
+            step.whenComplete((_, error) -> {
+              if (error == null) {
+                run(source, result);
+              } else {
+                result.completeExceptionally(error);
+              }
+            });
             return;
           }
         }

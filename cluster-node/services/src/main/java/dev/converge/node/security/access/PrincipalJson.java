@@ -17,9 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * The format in which an authenticated caller travels between the workers of a region.
- */
+/** The format in which an authenticated caller travels between the workers of a region. */
 public final class PrincipalJson {
   /** Escapes other characters, because UTF-8 could not carry an unpaired surrogate. */
   private static final ObjectMapper MAPPER =
@@ -53,12 +51,11 @@ public final class PrincipalJson {
         text(node, "until").map(Instant::parse),
         text(node, "device"),
         text(node, "user")
-            .map(
-                id ->
-                    new User(
-                        id,
-                        Set.copyOf(strings(node, "groups")),
-                        text(node, "claims").map(PrincipalJson::readClaims).orElse(Map.of()))),
+            .map(id ->
+                new User(
+                    id,
+                    Set.copyOf(strings(node, "groups")),
+                    text(node, "claims").map(PrincipalJson::readClaims).orElse(Map.of()))),
         node.path("subject").asBoolean());
   }
 

@@ -42,10 +42,9 @@ public record Scopes(List<String> keys, List<String> types) {
   public List<String> warnings() {
     return Stream.concat(keys.stream(), types.stream())
         .filter(each -> each.endsWith("*") || each.matches("\\s.*|.*\\s|[^:]*(\\s:|:\\s).*"))
-        .map(
-            each ->
-                "the scope '%s' is matched as a literal prefix; remove the '*' or space"
-                    .formatted(each))
+        .map(each ->
+            "the scope '%s' is matched as a literal prefix; remove the '*' or space"
+                .formatted(each))
         .toList();
   }
 

@@ -60,16 +60,15 @@ final class Tokens {
     token
         .hash()
         .map(HexFormat.of()::parseHex)
-        .ifPresent(
-            hash -> {
-              Known same = byHash.putIfAbsent(head(hash), new Known(hash, principal));
-              if (same != null) {
-                throw new IllegalArgumentException(
-                    "'"
-                        + same.principal().name()
-                        + "' has the same token; create a separate token for each name");
-              }
-            });
+        .ifPresent(hash -> {
+          Known same = byHash.putIfAbsent(head(hash), new Known(hash, principal));
+          if (same != null) {
+            throw new IllegalArgumentException(
+                "'"
+                    + same.principal().name()
+                    + "' has the same token; create a separate token for each name");
+          }
+        });
   }
 
   private static long head(byte[] hash) {

@@ -127,11 +127,10 @@ public final class JwtCredentials implements Credentials {
             null));
     var published = new JWSVerificationKeySelector<>(ALGORITHMS, keys);
     this.verified = new VerifiedTokens(published, times.token(), threads);
-    processor.setJWSKeySelector(
-        (header, selected) -> {
-          selected.keys = published.selectJWSKeys(header, null);
-          return selected.keys;
-        });
+    processor.setJWSKeySelector((header, selected) -> {
+      selected.keys = published.selectJWSKeys(header, null);
+      return selected.keys;
+    });
     JWTClaimsSet.Builder exact = new JWTClaimsSet.Builder().issuer(config.issuer().toString());
     boolean isInAud = rules.audienceClaim.equals("aud");
     if (!isInAud) {
@@ -167,15 +166,14 @@ public final class JwtCredentials implements Credentials {
   private CompletionStage<Optional<Principal>> verify(String token, ByteBuffer hash) {
     CompletableFuture<Optional<Principal>> found = new CompletableFuture<>();
     try {
-      threads.execute(
-          () -> {
-            try {
-              found.complete(Optional.of(check(token, hash)));
-            } catch (RefusedException | UnavailableException | RuntimeException e) {
-              verified.remove(hash);
-              found.completeExceptionally(e);
-            }
-          });
+      threads.execute(() -> {
+        try {
+          found.complete(Optional.of(check(token, hash)));
+        } catch (RefusedException | UnavailableException | RuntimeException e) {
+          verified.remove(hash);
+          found.completeExceptionally(e);
+        }
+      });
     } catch (RejectedExecutionException e) {
       found.completeExceptionally(
           new UnavailableException("too many tokens are waiting for verification; retry later"));

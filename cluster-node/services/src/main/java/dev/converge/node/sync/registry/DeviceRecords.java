@@ -4,14 +4,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityAnswer;
-import dev.converge.replica.Partition;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
+import dev.converge.replica.Partition;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.logging.Loggers;
-import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
 import java.util.List;
@@ -49,15 +49,14 @@ public final class DeviceRecords {
    * Follows commits from now on, and notifies {@code changed} of each device whose entry changes.
    */
   public void follow(Consumer<String> changed) {
-    log.addRowListener(
-        rows -> {
-          for (LogRow row : rows) {
-            if (row.entry() instanceof LogEntry.Event event && event.key().startsWith(PREFIX)) {
-              records.invalidate(Keys.idOf(event.key()));
-              changed.accept(Keys.idOf(event.key()));
-            }
-          }
-        });
+    log.addRowListener(rows -> {
+      for (LogRow row : rows) {
+        if (row.entry() instanceof LogEntry.Event event && event.key().startsWith(PREFIX)) {
+          records.invalidate(Keys.idOf(event.key()));
+          changed.accept(Keys.idOf(event.key()));
+        }
+      }
+    });
   }
 
   /** Drops the cache, after rows have come of which no listener was notified. */
@@ -81,25 +80,23 @@ public final class DeviceRecords {
   /** Asks the journal first, so that an unknown name starts no entity. */
   private CompletableFuture<DeviceRecord> load(String device) {
     return names(device, "", 1)
-        .thenCompose(
-            found ->
-                found.contains(device)
-                    ? entities
-                        .get(DeviceEntity.TYPE, device)
-                        .get(ReadLevel.session(SessionToken.of(log.held())), null)
-                        .thenApply(EntityAnswer::state)
-                    : completedFuture(DeviceRecord.UNKNOWN))
-        .thenApply(
-            entry -> {
-              if (device.equals(DeviceRegistry.READER) && entry.hasEnrolled() && !entry.revoked()) {
-                LOG.warn(
-                    "The device name '{}' is also that of readers of live states, so /v1/devices"
-                        + " mixes their sessions; enroll the device under another name and revoke"
-                        + " this one",
-                    device);
-              }
-              return entry;
-            });
+        .thenCompose(found ->
+            found.contains(device)
+                ? entities
+                    .get(DeviceEntity.TYPE, device)
+                    .get(ReadLevel.session(SessionToken.of(log.held())), null)
+                    .thenApply(EntityAnswer::state)
+                : completedFuture(DeviceRecord.UNKNOWN))
+        .thenApply(entry -> {
+          if (device.equals(DeviceRegistry.READER) && entry.hasEnrolled() && !entry.revoked()) {
+            LOG.warn(
+                "The device name '{}' is also that of readers of live states, so /v1/devices"
+                    + " mixes their sessions; enroll the device under another name and revoke"
+                    + " this one",
+                device);
+          }
+          return entry;
+        });
   }
 
   public CompletableFuture<List<String>> names(String prefix, String after, int limit) {

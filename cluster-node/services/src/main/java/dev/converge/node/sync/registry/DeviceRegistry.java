@@ -125,22 +125,19 @@ public final class DeviceRegistry implements Credentials {
     }
     String device = parts.group(1);
     return find(device)
-        .thenCompose(
-            entry -> {
-              Principal who = entry.principal(device);
-              if (!MessageDigest.isEqual(
-                  Token.hash(token), HexFormat.of().parseHex(entry.hash()))) {
-                return CompletableFuture.failedFuture(
-                    new RefusedException(
-                        "the device token is unknown to this node or was replaced; create"
-                            + " one with POST /v1/devices"));
-              }
-              return who.hasEnded(Instant.now())
-                  ? CompletableFuture.failedFuture(
-                      RefusedException.expired(
-                          "the device token has expired; create a new one with POST"
-                              + " /v1/devices"))
-                  : completedFuture(Optional.of(who));
-            });
+        .thenCompose(entry -> {
+          Principal who = entry.principal(device);
+          if (!MessageDigest.isEqual(Token.hash(token), HexFormat.of().parseHex(entry.hash()))) {
+            return CompletableFuture.failedFuture(
+                new RefusedException(
+                    "the device token is unknown to this node or was replaced; create"
+                        + " one with POST /v1/devices"));
+          }
+          return who.hasEnded(Instant.now())
+              ? CompletableFuture.failedFuture(
+                  RefusedException.expired(
+                      "the device token has expired; create a new one with POST" + " /v1/devices"))
+              : completedFuture(Optional.of(who));
+        });
   }
 }

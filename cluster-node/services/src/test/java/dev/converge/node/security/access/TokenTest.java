@@ -72,9 +72,8 @@ class TokenTest {
     Principal other = new Principal("other", Role.READ, Scopes.ALL, Optional.empty());
     Credentials both =
         new TokensFile(file)
-            .or(
-                token ->
-                    java.util.concurrent.CompletableFuture.completedFuture(Optional.of(other)));
+            .or(token ->
+                java.util.concurrent.CompletableFuture.completedFuture(Optional.of(other)));
     assertThat(both.principalOf("any").toCompletableFuture().join()).hasValue(other);
     assertThat(both.principalNamed("any").toCompletableFuture().join()).isEmpty();
     assertThatThrownBy(() -> both.principalOf("late").toCompletableFuture().join())

@@ -12,9 +12,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.util.Timeout;
 import scala.reflect.ClassTag;
 
-/**
- * What this package shares with the Distributed Data API.
- */
+/** What this package shares with the Distributed Data API. */
 public final class ReplicatorSupport {
   /** A change with its adapter. Pekko keeps only one adapter for each message class and actor. */
   private record Adapted(Supplier<?> message) {}
@@ -40,11 +38,10 @@ public final class ReplicatorSupport {
       ActorContext<A> context, Function<R, A> adapter) {
     ActorRef<Adapted> parent = context.messageAdapter(Adapted.class, it -> (A) it.message().get());
     return context.spawnAnonymous(
-        Behaviors.<R>receiveMessage(
-            change -> {
-              parent.tell(new Adapted(() -> adapter.apply(change)));
-              return Behaviors.same();
-            }));
+        Behaviors.<R>receiveMessage(change -> {
+          parent.tell(new Adapted(() -> adapter.apply(change)));
+          return Behaviors.same();
+        }));
   }
 
   /**

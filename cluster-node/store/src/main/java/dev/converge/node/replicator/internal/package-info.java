@@ -1,6 +1,4 @@
-/**
- * What the two APIs for actors share.
- */
+/** What the two APIs for actors share. */
 @NullMarked
 package dev.converge.node.replicator.internal;
 

@@ -1,9 +1,5 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.Key;
-import dev.converge.node.store.StoreLimitException;
-import dev.converge.node.store.StoreType;
-
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.binary.BinaryReader;
@@ -15,6 +11,9 @@ import dev.converge.crdt.causal.DotMap;
 import dev.converge.crdt.causal.DotStore;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.store.Key;
+import dev.converge.node.store.StoreLimitException;
+import dev.converge.node.store.StoreType;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.node.store.internal.type.StoreFormat;
 import dev.converge.node.store.internal.type.WireFormatException;

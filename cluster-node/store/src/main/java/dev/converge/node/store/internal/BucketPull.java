@@ -1,10 +1,9 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.Writer;
-
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.clock.CausalContext;
+import dev.converge.node.store.Writer;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.node.store.internal.bucket.DotRuns;
 import dev.converge.node.store.internal.bucket.Page;

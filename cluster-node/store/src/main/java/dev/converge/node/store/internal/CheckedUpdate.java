@@ -34,20 +34,19 @@ public final class CheckedUpdate {
     delta
         .causal()
         .store()
-        .forEachDot(
-            dot -> {
-              if (dot.sequence() < next
-                  && dot.replica().equals(writer)
-                  && !value.causal().store().contains(dot)) {
-                throw new IllegalStateException(
-                    "a write to key '"
-                        + key
-                        + "' would be lost, because its dot "
-                        + dot
-                        + " is already used; derive the result from the value that the function"
-                        + " receives");
-              }
-            });
+        .forEachDot(dot -> {
+          if (dot.sequence() < next
+              && dot.replica().equals(writer)
+              && !value.causal().store().contains(dot)) {
+            throw new IllegalStateException(
+                "a write to key '"
+                    + key
+                    + "' would be lost, because its dot "
+                    + dot
+                    + " is already used; derive the result from the value that the function"
+                    + " receives");
+          }
+        });
     long last = delta.causal().next(writer).sequence() - 1;
     if (last > next && !delta.causal().context().containsRange(writer, next, last)) {
       throw new IllegalStateException(

@@ -90,29 +90,27 @@ final class DeltaSlicer<E extends Exception> {
       return all;
     }
     Set<String> few = new LinkedHashSet<>();
-    wanted.forEachRun(
-        (replica, first, last) -> {
-          for (long s = first; s <= last; s++) {
-            String key = store.keyOf(new Dot(replica, s));
-            if (key != null) {
-              few.add(key);
-            }
-          }
-        });
+    wanted.forEachRun((replica, first, last) -> {
+      for (long s = first; s <= last; s++) {
+        String key = store.keyOf(new Dot(replica, s));
+        if (key != null) {
+          few.add(key);
+        }
+      }
+    });
     return few;
   }
 
   private void addDead(DotMap<String, DotStore> store, DotRuns wanted) throws E {
     DotRuns alive = DotRuns.of(store);
     List<Dot> dead = new ArrayList<>();
-    wanted.forEachRun(
-        (replica, first, last) -> {
-          for (long s = first; s <= last; s++) {
-            if (!alive.contains(replica, s)) {
-              dead.add(new Dot(replica, s));
-            }
-          }
-        });
+    wanted.forEachRun((replica, first, last) -> {
+      for (long s = first; s <= last; s++) {
+        if (!alive.contains(replica, s)) {
+          dead.add(new Dot(replica, s));
+        }
+      }
+    });
     pieces.take(Buckets.removal(dead));
   }
 
@@ -197,22 +195,20 @@ final class DeltaSlicer<E extends Exception> {
   private static DotStore some(DotStore store, DotRuns wanted) {
     if (store instanceof DotMap<?, ?> map) {
       Map<Object, DotStore> kept = new HashMap<>();
-      map.forEach(
-          (key, value) -> {
-            DotStore part = restrict(value, wanted);
-            if (part != null) {
-              kept.put(key, part);
-            }
-          });
+      map.forEach((key, value) -> {
+        DotStore part = restrict(value, wanted);
+        if (part != null) {
+          kept.put(key, part);
+        }
+      });
       return DotMap.of(kept);
     }
     List<Dot> kept = new ArrayList<>(1);
-    store.forEachDot(
-        dot -> {
-          if (wanted.contains(dot.replica(), dot.sequence())) {
-            kept.add(dot);
-          }
-        });
+    store.forEachDot(dot -> {
+      if (wanted.contains(dot.replica(), dot.sequence())) {
+        kept.add(dot);
+      }
+    });
     return store instanceof DotFun<?> fun ? only(fun, kept) : DotSet.of(kept);
   }
 

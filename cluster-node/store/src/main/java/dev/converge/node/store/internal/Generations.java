@@ -1,8 +1,5 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.SequenceValue;
-import dev.converge.node.store.StoreType;
-
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.causal.DotFun;
@@ -10,6 +7,8 @@ import dev.converge.crdt.causal.DotMap;
 import dev.converge.crdt.causal.DotStore;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
+import dev.converge.node.store.SequenceValue;
+import dev.converge.node.store.StoreType;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.node.store.internal.type.SequencePart;
 import java.util.ArrayList;

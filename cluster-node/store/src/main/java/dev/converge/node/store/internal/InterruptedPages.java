@@ -37,9 +37,8 @@ final class InterruptedPages {
   void dropJoined(LocalStore store) {
     deltas
         .entrySet()
-        .removeIf(
-            it ->
-                Buckets.context(store.bucket(it.getKey()).state())
-                    .covers(Buckets.context(it.getValue())));
+        .removeIf(it ->
+            Buckets.context(store.bucket(it.getKey()).state())
+                .covers(Buckets.context(it.getValue())));
   }
 }

@@ -1,7 +1,6 @@
 package dev.converge.node.store.internal;
 
 import dev.converge.node.store.Writer;
-
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.node.store.internal.bucket.Digest;
 import dev.converge.node.store.internal.bucket.IdleKeys;

@@ -1,14 +1,5 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.Key;
-import dev.converge.node.store.KeyTypeMismatchException;
-import dev.converge.node.store.Mutation;
-import dev.converge.node.store.NoRightsException;
-import dev.converge.node.store.SequenceValue;
-import dev.converge.node.store.StoreLimitException;
-import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Writer;
-
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.causal.Causal;
@@ -19,6 +10,14 @@ import dev.converge.crdt.causal.DotStore;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.store.Key;
+import dev.converge.node.store.KeyTypeMismatchException;
+import dev.converge.node.store.Mutation;
+import dev.converge.node.store.NoRightsException;
+import dev.converge.node.store.SequenceValue;
+import dev.converge.node.store.StoreLimitException;
+import dev.converge.node.store.StoreType;
+import dev.converge.node.store.Writer;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.node.store.internal.bucket.Digest;
 import dev.converge.node.store.internal.bucket.DotRuns;
@@ -360,15 +359,14 @@ public final class LocalBucket {
     CausalContext seen = Buckets.context(before);
     // Each dot in a local delta's context is either live here or new, so no lookup is needed.
     Buckets.context(delta)
-        .forEach(
-            dot -> {
-              long own = Digest.of(dot.replica(), dot.sequence());
-              if (store.contains(dot)) {
-                hash += seen.contains(dot) ? 0 : own;
-              } else if (seen.contains(dot)) {
-                hash -= own;
-              }
-            });
+        .forEach(dot -> {
+          long own = Digest.of(dot.replica(), dot.sequence());
+          if (store.contains(dot)) {
+            hash += seen.contains(dot) ? 0 : own;
+          } else if (seen.contains(dot)) {
+            hash -= own;
+          }
+        });
     become(after);
     unsent.add(delta, seen.next(writer.replica()));
     long base = unsent.base();
@@ -537,26 +535,24 @@ public final class LocalBucket {
   public synchronized Step finish(Page page, ORMap<String, Variant> given, Writer own) {
     List<Dot> dead = new ArrayList<>();
     Buckets.context(given)
-        .forEach(
-            dot -> {
-              if (!Buckets.store(given).contains(dot)) {
-                dead.add(dot);
-              }
-            });
+        .forEach(dot -> {
+          if (!Buckets.store(given).contains(dot)) {
+            dead.add(dot);
+          }
+        });
     addDead(Buckets.store(state), page, dead);
     Step step = join(Buckets.delta(Buckets.store(given), dead));
     CausalContext[] context = {Buckets.context(state)};
     page.seen()
-        .forEachRun(
-            (replica, first, last) -> {
-              boolean continues = context[0].vector().get(replica) >= first - 1;
-              if (replica.equals(own.replica()) && first <= own.life() && last >= own.life()) {
-                return;
-              }
-              if (continues || last - first < MAX_LOOSE_RUN) {
-                context[0] = context[0].withRange(replica, first, last);
-              }
-            });
+        .forEachRun((replica, first, last) -> {
+          boolean continues = context[0].vector().get(replica) >= first - 1;
+          if (replica.equals(own.replica()) && first <= own.life() && last >= own.life()) {
+            return;
+          }
+          if (continues || last - first < MAX_LOOSE_RUN) {
+            context[0] = context[0].withRange(replica, first, last);
+          }
+        });
     CausalContext old = Buckets.context(state);
     widen(context[0]);
     Step swept = sweep(); // the adopted context may include a root
@@ -580,12 +576,11 @@ public final class LocalBucket {
   }
 
   private static void addDead(DotStore store, Page page, List<Dot> dead) {
-    store.forEachDotParts(
-        (replica, sequence) -> {
-          if (page.isDead(replica, sequence)) {
-            dead.add(new Dot(replica, sequence));
-          }
-        });
+    store.forEachDotParts((replica, sequence) -> {
+      if (page.isDead(replica, sequence)) {
+        dead.add(new Dot(replica, sequence));
+      }
+    });
   }
 
   // Changes to send and save

@@ -1,17 +1,16 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.Entry;
-import dev.converge.node.store.Key;
-import dev.converge.node.store.Mutation;
-import dev.converge.node.store.StoreLimitException;
-import dev.converge.node.store.Writer;
-
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.causal.DotConflictException;
 import dev.converge.crdt.causal.DotStore;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.store.Entry;
+import dev.converge.node.store.Key;
+import dev.converge.node.store.Mutation;
+import dev.converge.node.store.StoreLimitException;
+import dev.converge.node.store.Writer;
 import dev.converge.node.store.internal.bucket.BucketRange;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.node.store.internal.bucket.DotRuns;

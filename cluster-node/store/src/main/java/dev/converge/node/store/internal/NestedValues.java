@@ -1,22 +1,21 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.Entry;
-import dev.converge.node.store.Key;
-import dev.converge.node.store.KeyTypeMismatchException;
-import dev.converge.node.store.Mutation;
-import dev.converge.node.store.StoreType;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.causal.DotMap;
 import dev.converge.crdt.causal.DotStore;
+import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
-import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.json.Schemas;
+import dev.converge.node.store.Entry;
+import dev.converge.node.store.Key;
+import dev.converge.node.store.KeyTypeMismatchException;
+import dev.converge.node.store.Mutation;
+import dev.converge.node.store.StoreType;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,6 @@
 package dev.converge.node.store.internal;
 
 import dev.converge.node.store.DistributedData;
-
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.node.store.internal.bucket.HeapCheck;
 import java.util.List;

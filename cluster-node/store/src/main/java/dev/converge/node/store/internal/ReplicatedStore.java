@@ -1,17 +1,16 @@
 package dev.converge.node.store.internal;
 
+import dev.converge.crdt.causal.CausalCrdt;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.Entry;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.Mutation;
 import dev.converge.node.store.QuorumNotReachedException;
+import dev.converge.node.store.QuorumNotReachedException.AppliedWrite;
 import dev.converge.node.store.StoreSession;
 import dev.converge.node.store.Writer;
-
-import dev.converge.crdt.causal.CausalCrdt;
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.node.store.QuorumNotReachedException.AppliedWrite;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.node.store.internal.share.StoreResources;
 import dev.converge.node.store.internal.sync.AttachedTransport;
@@ -317,16 +316,15 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   @Override
   public <V extends CausalCrdt<V>> CompletionStage<V> update(
       Key<V> key, Mutation<V> mutation, Consistency consistency) {
-    return Failures.attempt(
-        () -> {
-          if (mutation instanceof Takeover<V> takeover) {
-            return new TakeoverAttempt(takeover.from(), isRetired)
-                .run(this, key, takeover, consistency);
-          }
-          int required = requiredOfWrite(consistency);
-          LocalBucket.Step step = apply(key, mutation, required > 1);
-          return replicate(Buckets.of(key.name()), step, required, consistency, step.valueOf(key));
-        });
+    return Failures.attempt(() -> {
+      if (mutation instanceof Takeover<V> takeover) {
+        return new TakeoverAttempt(takeover.from(), isRetired)
+            .run(this, key, takeover, consistency);
+      }
+      int required = requiredOfWrite(consistency);
+      LocalBucket.Step step = apply(key, mutation, required > 1);
+      return replicate(Buckets.of(key.name()), step, required, consistency, step.valueOf(key));
+    });
   }
 
   /** Applies an update in memory; see {@link LocalBucket#update}. */
@@ -366,8 +364,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     // A peer refuses the delta until it has the earlier writes of the same commit.
     return Objects.requireNonNull(saver)
         .handedOver()
-        .thenCompose(
-            _ -> await(quorum, consistency.timeout(), QuorumNotReachedException::ofRead));
+        .thenCompose(_ -> await(quorum, consistency.timeout(), QuorumNotReachedException::ofRead));
   }
 
   private int requiredOfWrite(Consistency consistency) {
@@ -408,12 +405,11 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
 
   @Override
   public CompletionStage<Boolean> delete(String key, Consistency consistency) {
-    return Failures.attempt(
-        () -> {
-          int required = requiredOfWrite(consistency);
-          LocalBucket.Step step = remove(key, required > 1);
-          return replicate(Buckets.of(key), step, required, consistency, step.isChange());
-        });
+    return Failures.attempt(() -> {
+      int required = requiredOfWrite(consistency);
+      LocalBucket.Step step = remove(key, required > 1);
+      return replicate(Buckets.of(key), step, required, consistency, step.isChange());
+    });
   }
 
   /** Waits until a write is saved, and the required number of nodes have it. */
@@ -426,31 +422,29 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     if (saver != null && required <= 1) {
       return saver
           .outcomeOf(saved)
-          .thenApply(
-              isSaved -> {
-                if (isSaved) {
-                  return result;
-                }
-                throw unsaved(saved, saved, required, result);
-              });
+          .thenApply(isSaved -> {
+            if (isSaved) {
+              return result;
+            }
+            throw unsaved(saved, saved, required, result);
+          });
     }
     CompletionStage<Void> replicated =
-        saved.thenCompose(
-            _ -> {
-              LocalBucket.OutgoingDelta outgoing = local.bucket(bucket).takeOutgoing(step);
-              ByteString delta = StoreLoop.encoded(outgoing.delta());
-              return confirmed(
-                  () ->
-                      new Quorum(
-                          numbers.incrementAndGet(),
-                          bucket,
-                          outgoing.base(),
-                          delta,
-                          required,
-                          others()),
-                  consistency.timeout(),
-                  result);
-            });
+        saved.thenCompose(_ -> {
+          LocalBucket.OutgoingDelta outgoing = local.bucket(bucket).takeOutgoing(step);
+          ByteString delta = StoreLoop.encoded(outgoing.delta());
+          return confirmed(
+              () ->
+                  new Quorum(
+                      numbers.incrementAndGet(),
+                      bucket,
+                      outgoing.base(),
+                      delta,
+                      required,
+                      others()),
+              consistency.timeout(),
+              result);
+        });
     return unlessUnsaved(saved, replicated, required, result).thenApply(_ -> result);
   }
 
@@ -462,13 +456,12 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     }
     return saver
         .outcomeOf(saved)
-        .thenCompose(
-            isSaved -> {
-              if (isSaved) {
-                return done;
-              }
-              throw unsaved(saved, done, required, result);
-            });
+        .thenCompose(isSaved -> {
+          if (isSaved) {
+            return done;
+          }
+          throw unsaved(saved, done, required, result);
+        });
   }
 
   private QuorumNotReachedException unsaved(
@@ -495,50 +488,48 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
 
   @Override
   public CompletionStage<Optional<Entry>> find(String key, Consistency consistency) {
-    return Failures.attempt(
-        () -> {
-          Key.check(key);
-          condition.checkRead();
-          int required = required(consistency);
-          if (required <= 1) {
-            return CompletableFuture.completedFuture(local.entry(key));
-          }
-          Quorum read =
-              new Quorum(
-                  numbers.incrementAndGet(),
-                  Buckets.of(key),
-                  0,
-                  ByteString.emptyByteString(),
-                  required,
-                  others());
-          return await(read, consistency.timeout(), QuorumNotReachedException::ofRead)
-              .thenApply(_ -> local.entry(key));
-        });
+    return Failures.attempt(() -> {
+      Key.check(key);
+      condition.checkRead();
+      int required = required(consistency);
+      if (required <= 1) {
+        return CompletableFuture.completedFuture(local.entry(key));
+      }
+      Quorum read =
+          new Quorum(
+              numbers.incrementAndGet(),
+              Buckets.of(key),
+              0,
+              ByteString.emptyByteString(),
+              required,
+              others());
+      return await(read, consistency.timeout(), QuorumNotReachedException::ofRead)
+          .thenApply(_ -> local.entry(key));
+    });
   }
 
   @Override
   public CompletionStage<Optional<Entry>> find(String key, StoreSession session, Duration timeout) {
-    return Failures.attempt(
-        () -> {
-          Key.check(key);
-          condition.checkRead();
-          Set<String> others = new TreeSet<>(session.nodesOf(key));
-          others.remove(writer.replica().name());
-          others.removeIf(isRetired);
-          if (others.isEmpty()) {
-            return CompletableFuture.completedFuture(local.entry(key));
-          }
-          Quorum read =
-              new Quorum(
-                  numbers.incrementAndGet(),
-                  Buckets.of(key),
-                  0,
-                  ByteString.emptyByteString(),
-                  others.size() + 1,
-                  others);
-          return await(read, timeout, QuorumNotReachedException::ofRead)
-              .thenApply(_ -> local.entry(key));
-        });
+    return Failures.attempt(() -> {
+      Key.check(key);
+      condition.checkRead();
+      Set<String> others = new TreeSet<>(session.nodesOf(key));
+      others.remove(writer.replica().name());
+      others.removeIf(isRetired);
+      if (others.isEmpty()) {
+        return CompletableFuture.completedFuture(local.entry(key));
+      }
+      Quorum read =
+          new Quorum(
+              numbers.incrementAndGet(),
+              Buckets.of(key),
+              0,
+              ByteString.emptyByteString(),
+              others.size() + 1,
+              others);
+      return await(read, timeout, QuorumNotReachedException::ofRead)
+          .thenApply(_ -> local.entry(key));
+    });
   }
 
   @Override
@@ -555,16 +546,15 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     return quorum
         .done()
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .handle(
-            (_, error) -> {
-              if (error instanceof TimeoutException) {
-                throw failure.of(quorum.reached(), quorum.required(), timeout);
-              }
-              if (error != null) {
-                throw new CompletionException(error);
-              }
-              return null;
-            });
+        .handle((_, error) -> {
+          if (error instanceof TimeoutException) {
+            throw failure.of(quorum.reached(), quorum.required(), timeout);
+          }
+          if (error != null) {
+            throw new CompletionException(error);
+          }
+          return null;
+        });
   }
 
   @Override

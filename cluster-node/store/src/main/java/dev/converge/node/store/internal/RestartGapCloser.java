@@ -1,7 +1,6 @@
 package dev.converge.node.store.internal;
 
 import dev.converge.node.store.Writer;
-
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.node.store.internal.bucket.PeerTracker;
 import dev.converge.node.store.internal.sync.StoreMessage.BucketDots;
@@ -122,12 +121,11 @@ final class RestartGapCloser {
   private boolean isAll(Map<String, BitSet> nodes, String node, int bucket) {
     nodes.computeIfAbsent(node, _ -> new BitSet()).set(bucket);
     Set<String> agreed = new HashSet<>();
-    nodes.forEach(
-        (name, buckets) -> {
-          if (buckets.get(bucket) && !retired.contains(name)) {
-            agreed.add(name);
-          }
-        });
+    nodes.forEach((name, buckets) -> {
+      if (buckets.get(bucket) && !retired.contains(name)) {
+        agreed.add(name);
+      }
+    });
     return isEnough(agreed);
   }
 

@@ -1,15 +1,14 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.Element;
-import dev.converge.node.store.JsonValue;
-import dev.converge.node.store.StoreLimitException;
-
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Timestamped;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.causal.DotFun;
 import dev.converge.crdt.causal.DotMap;
 import dev.converge.crdt.causal.DotStore;
+import dev.converge.node.store.Element;
+import dev.converge.node.store.JsonValue;
+import dev.converge.node.store.StoreLimitException;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.node.store.internal.type.RightsRow;
 import dev.converge.node.store.internal.type.SequencePart;

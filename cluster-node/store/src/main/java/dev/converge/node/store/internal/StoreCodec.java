@@ -1,10 +1,5 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.Element;
-import dev.converge.node.store.JsonValue;
-import dev.converge.node.store.SequenceValue;
-import dev.converge.node.store.StoreType;
-
 import dev.converge.crdt.Timestamped;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
@@ -15,6 +10,10 @@ import dev.converge.crdt.causal.DotStore;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.store.Element;
+import dev.converge.node.store.JsonValue;
+import dev.converge.node.store.SequenceValue;
+import dev.converge.node.store.StoreType;
 import dev.converge.node.store.internal.type.RightsRow;
 import dev.converge.node.store.internal.type.SequenceKind;
 import dev.converge.node.store.internal.type.SequencePart;

@@ -1,7 +1,6 @@
 package dev.converge.node.store.internal;
 
 import dev.converge.node.store.StoreLimitException;
-
 import dev.converge.replica.journal.CommitFailure;
 import dev.converge.replica.membership.Replicas;
 import java.util.List;

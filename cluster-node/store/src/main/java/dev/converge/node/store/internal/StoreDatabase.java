@@ -193,18 +193,16 @@ public final class StoreDatabase implements AutoCloseable {
       IdleTable.Stored known =
           store.idle().isEmpty() ? new IdleTable.Stored(0, 0, Map.of()) : readIdle();
       StoreReader reader = new StoreReader(known.knownTo(), isLogging, BucketCodec::decode);
-      tables.readAll(
-          connection -> {
-            reader.read(connection, this::isRead);
-            return true;
-          });
+      tables.readAll(connection -> {
+        reader.read(connection, this::isRead);
+        return true;
+      });
       IntStream.range(0, Buckets.COUNT).filter(reader::hasRemovedKey).forEach(store::removedIn);
-      reader.forEachBucket(
-          (bucket, state) -> {
-            written.set(bucket, state);
-            heldBytes[bucket] = -1;
-            store.load(bucket, state);
-          });
+      reader.forEachBucket((bucket, state) -> {
+        written.set(bucket, state);
+        heldBytes[bucket] = -1;
+        store.load(bucket, state);
+      });
       if (!store.idle().isEmpty()) {
         loadIdle(store, known, reader.changedLately());
       }
@@ -238,11 +236,10 @@ public final class StoreDatabase implements AutoCloseable {
   private static void loadIdle(LocalStore store, IdleTable.Stored known, BitSet unknown) {
     store.idle().countTo(known.counted());
     Map<String, Long> changed = new HashMap<>();
-    store.forEachKey(
-        key -> {
-          Long at = unknown.get(Buckets.of(key)) ? null : known.keys().get(key);
-          changed.put(key, at == null ? Long.valueOf(known.counted()) : at);
-        });
+    store.forEachKey(key -> {
+      Long at = unknown.get(Buckets.of(key)) ? null : known.keys().get(key);
+      changed.put(key, at == null ? Long.valueOf(known.counted()) : at);
+    });
     store.idle().load(changed);
   }
 
@@ -255,16 +252,15 @@ public final class StoreDatabase implements AutoCloseable {
 
   /** Adds rows of a {@link StoreExport}, before anything is loaded or written. */
   public void add(List<StoreRow> rows) throws SQLException {
-    tables.write(
-        connection -> {
-          try (StoreRows.Batch batch = new StoreRows.Batch(connection)) {
-            for (StoreRow row : rows) {
-              batch.part(row(row.bucket(), row.kind(), row.body()));
-            }
-            batch.flush();
-          }
-          return rows.size();
-        });
+    tables.write(connection -> {
+      try (StoreRows.Batch batch = new StoreRows.Batch(connection)) {
+        for (StoreRow row : rows) {
+          batch.part(row(row.bucket(), row.kind(), row.body()));
+        }
+        batch.flush();
+      }
+      return rows.size();
+    });
   }
 
   // Writing
@@ -356,21 +352,19 @@ public final class StoreDatabase implements AutoCloseable {
     boolean isLogCut = log.unusedBytes() >= DELETED_BYTES;
     List<Runnable> accounts = new ArrayList<>();
     boolean isDropped =
-        tables.write(
-            connection -> {
-              try (StoreRows.Batch batch = new StoreRows.Batch(connection)) {
-                for (Change change : changes) {
-                  boolean isOldest = oldest.remove(change.taken().bucket());
-                  accounts.add(write(change, isOldest, first, batch));
-                }
-                for (int bucket : oldest) {
-                  accounts.add(writeState(bucket, written.get(bucket), first, batch));
-                }
-                batch.flush();
-                return isLogCut
-                    && batch.deleteLog(log.start(first), DELETED_ROWS + 3 * changes.size());
-              }
-            });
+        tables.write(connection -> {
+          try (StoreRows.Batch batch = new StoreRows.Batch(connection)) {
+            for (Change change : changes) {
+              boolean isOldest = oldest.remove(change.taken().bucket());
+              accounts.add(write(change, isOldest, first, batch));
+            }
+            for (int bucket : oldest) {
+              accounts.add(writeState(bucket, written.get(bucket), first, batch));
+            }
+            batch.flush();
+            return isLogCut && batch.deleteLog(log.start(first), DELETED_ROWS + 3 * changes.size());
+          }
+        });
     if (isDropped) {
       log.dropped();
     }

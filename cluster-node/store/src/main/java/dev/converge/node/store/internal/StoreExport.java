@@ -40,12 +40,11 @@ public final class StoreExport {
     for (int bucket = 0; bucket < Buckets.COUNT; bucket++) {
       buckets.add(store.bucket(bucket).shared().state());
     }
-    return new StoreExport(
-        taker -> {
-          while (!buckets.isEmpty()) {
-            rowsOf(Buckets.COUNT - buckets.size(), buckets.remove(), taker);
-          }
-        });
+    return new StoreExport(taker -> {
+      while (!buckets.isEmpty()) {
+        rowsOf(Buckets.COUNT - buckets.size(), buckets.remove(), taker);
+      }
+    });
   }
 
   /** Passes on all rows, bucket by bucket, with only one in memory at a time. */

@@ -1,9 +1,8 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.Writer;
-
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.store.Writer;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.node.store.internal.bucket.Page;
 import dev.converge.node.store.internal.sync.LinkTimeout;
@@ -349,14 +348,13 @@ public final class StoreGossip {
     }
     peer.queue
         .next(now)
-        .ifPresent(
-            batch -> {
-              List<Part> parts = new ArrayList<>(batch.items().size());
-              batch
-                  .items()
-                  .forEach(item -> parts.add(new Part(item.bucket(), item.base(), item.delta())));
-              send(peer, new Push(batch.number(), batch.isAwaited(), parts));
-            });
+        .ifPresent(batch -> {
+          List<Part> parts = new ArrayList<>(batch.items().size());
+          batch
+              .items()
+              .forEach(item -> parts.add(new Part(item.bucket(), item.base(), item.delta())));
+          send(peer, new Push(batch.number(), batch.isAwaited(), parts));
+        });
   }
 
   private void await(Quorum quorum, long now) {

@@ -1,9 +1,8 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.Writer;
-
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
+import dev.converge.node.store.Writer;
 import dev.converge.node.store.internal.StoreGossip.Outgoing;
 import dev.converge.node.store.internal.bucket.BucketRange;
 import dev.converge.node.store.internal.share.StoreResources;
@@ -131,11 +130,10 @@ public final class StoreLoop implements AutoCloseable {
         && !store.isDurable()
         && !isFlushScheduled.get()
         && isFlushScheduled.compareAndSet(false, true)) {
-      execute(
-          () -> {
-            isFlushDue = true;
-            flush();
-          });
+      execute(() -> {
+        isFlushDue = true;
+        flush();
+      });
     }
   }
 
@@ -192,20 +190,19 @@ public final class StoreLoop implements AutoCloseable {
   }
 
   private void received(StoreMessage message) {
-    execute(
-        () -> {
-          String peer = message.from().name();
-          Long connectionId = connectionIds.get(peer);
-          if (connectionId != null) {
-            Sender from = new Sender(peer, message.from().process(), connectionId);
-            try {
-              step(new StoreGossip.Received(peer, new StoreMessage(from, message.body())));
-            } catch (WireFormatException e) {
-              LOG.error("cannot decode a store message from {}: {}", peer, e.getMessage());
-            }
-            flush();
-          }
-        });
+    execute(() -> {
+      String peer = message.from().name();
+      Long connectionId = connectionIds.get(peer);
+      if (connectionId != null) {
+        Sender from = new Sender(peer, message.from().process(), connectionId);
+        try {
+          step(new StoreGossip.Received(peer, new StoreMessage(from, message.body())));
+        } catch (WireFormatException e) {
+          LOG.error("cannot decode a store message from {}: {}", peer, e.getMessage());
+        }
+        flush();
+      }
+    });
   }
 
   private void execute(Runnable task) {

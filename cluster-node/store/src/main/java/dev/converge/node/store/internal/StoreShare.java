@@ -1,13 +1,12 @@
 package dev.converge.node.store.internal;
 
+import dev.converge.crdt.causal.CausalCrdt;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.Mutation;
 import dev.converge.node.store.StoreSession;
 import dev.converge.node.store.Writer;
-
-import dev.converge.crdt.causal.CausalCrdt;
-import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.internal.bucket.BucketRange;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.node.store.internal.disk.IdleTable;
@@ -18,8 +17,8 @@ import dev.converge.node.store.internal.share.StoreResources;
 import dev.converge.node.store.internal.share.StoreRun;
 import dev.converge.node.store.internal.share.WorkerThreads;
 import dev.converge.pekko.NodeClock;
-import dev.converge.replica.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.replica.Partition;
 import dev.converge.replica.Partitions;
 import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.journal.tables.PartitionTables;
@@ -247,15 +246,14 @@ public final class StoreShare {
         all = all.thenCombine(store.whenSaved(bucket), Boolean::logicalAnd);
       }
     }
-    return all.thenApply(
-        isSaved -> {
-          if (!isSaved) {
-            requireServing();
-            throw new StoreDatabaseException(
-                "the store's database cannot commit in " + partition.id() + "; retry");
-          }
-          return read;
-        });
+    return all.thenApply(isSaved -> {
+      if (!isSaved) {
+        requireServing();
+        throw new StoreDatabaseException(
+            "the store's database cannot commit in " + partition.id() + "; retry");
+      }
+      return read;
+    });
   }
 
   /** Returns a stage that also fails when the share closes, so that its caller finds the next. */

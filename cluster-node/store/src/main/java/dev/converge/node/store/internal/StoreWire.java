@@ -1,14 +1,5 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.Consistency;
-import dev.converge.node.store.Entry;
-import dev.converge.node.store.Key;
-import dev.converge.node.store.KeyTypeMismatchException;
-import dev.converge.node.store.NoRightsException;
-import dev.converge.node.store.QuorumNotReachedException;
-import dev.converge.node.store.SequenceValue;
-import dev.converge.node.store.StoreLimitException;
-
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
@@ -18,12 +9,20 @@ import dev.converge.crdt.causal.DotMap;
 import dev.converge.crdt.causal.DotStore;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.node.json.BadInputException;
+import dev.converge.node.store.Consistency;
+import dev.converge.node.store.Entry;
+import dev.converge.node.store.Key;
+import dev.converge.node.store.KeyTypeMismatchException;
+import dev.converge.node.store.NoRightsException;
+import dev.converge.node.store.QuorumNotReachedException;
+import dev.converge.node.store.SequenceValue;
+import dev.converge.node.store.StoreLimitException;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.remote.CallException;
-import dev.converge.replica.remote.Region.Delivery;
 import dev.converge.replica.remote.ErrorMapping;
+import dev.converge.replica.remote.Region.Delivery;
 import dev.converge.replica.remote.Service;
 import dev.converge.replica.remote.Wire;
 import dev.converge.replica.threads.Failures;

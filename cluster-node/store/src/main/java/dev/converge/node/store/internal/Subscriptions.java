@@ -2,7 +2,6 @@ package dev.converge.node.store.internal;
 
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.Entry;
-
 import dev.converge.replica.logging.Loggers;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -95,12 +94,11 @@ public final class Subscriptions {
   void changed(String key) {
     // No shortcut by isEmpty(): a concurrent map counts an entry only after it has become visible.
     byKey.getOrDefault(key, Set.of()).forEach(subscriber -> subscriber.mark(key));
-    byPrefix.forEach(
-        (subscriber, prefix) -> {
-          if (key.startsWith(prefix)) {
-            subscriber.mark(key);
-          }
-        });
+    byPrefix.forEach((subscriber, prefix) -> {
+      if (key.startsWith(prefix)) {
+        subscriber.mark(key);
+      }
+    });
   }
 
   /** Ends all subscriptions. */

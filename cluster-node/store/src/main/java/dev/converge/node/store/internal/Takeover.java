@@ -1,10 +1,9 @@
 package dev.converge.node.store.internal;
 
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.BoundedCounterValue;
 import dev.converge.node.store.Mutation;
 import dev.converge.node.store.Writer;
-
-import dev.converge.crdt.clock.ReplicaId;
 import java.util.function.Function;
 
 /**

@@ -1,5 +1,7 @@
 package dev.converge.node.store.internal;
 
+import dev.converge.crdt.causal.CausalCrdt;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.BoundedCounterValue;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.DistributedData;
@@ -7,9 +9,6 @@ import dev.converge.node.store.Key;
 import dev.converge.node.store.NoRightsException;
 import dev.converge.node.store.QuorumNotReachedException;
 import dev.converge.node.store.Writer;
-
-import dev.converge.crdt.causal.CausalCrdt;
-import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.internal.type.RightsLedger;
 import dev.converge.replica.threads.Failures;
 import java.math.BigInteger;
@@ -65,23 +64,20 @@ public final class TakeoverAttempt {
         .get(key, all)
         .thenCompose(_ -> store.update(key, takeover.at().apply(this::claim), all))
         .thenCompose(_ -> store.get(key, all))
-        .exceptionallyCompose(
-            error ->
-                store
-                    .update(key, takeover.at().apply(this::withdraw), Consistency.LOCAL)
-                    .handle(
-                        (_, _) -> {
-                          throw new CompletionException(notTaken(Failures.cause(error)));
-                        }))
+        .exceptionallyCompose(error ->
+            store
+                .update(key, takeover.at().apply(this::withdraw), Consistency.LOCAL)
+                .handle((_, _) -> {
+                  throw new CompletionException(notTaken(Failures.cause(error)));
+                }))
         .thenCompose(_ -> store.update(key, takeover.at().apply(this::finish), consistency))
-        .handle(
-            (value, error) -> {
-              Throwable failure = refusal != null ? refusal : error;
-              if (failure != null) {
-                throw new CompletionException(Failures.cause(failure));
-              }
-              return value;
-            });
+        .handle((value, error) -> {
+          Throwable failure = refusal != null ? refusal : error;
+          if (failure != null) {
+            throw new CompletionException(Failures.cause(failure));
+          }
+          return value;
+        });
   }
 
   private Throwable notTaken(Throwable error) {

@@ -1,12 +1,11 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.NoRightsException;
-
 import dev.converge.crdt.causal.DotFun;
 import dev.converge.crdt.causal.DotMap;
 import dev.converge.crdt.causal.DotStore;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.store.NoRightsException;
 import dev.converge.node.store.internal.type.RightsRow;
 import java.math.BigInteger;
 import java.util.Map;
@@ -34,12 +33,11 @@ final class Transfers {
       for (Map.Entry<Dot, ?> entry : rows) {
         if (entry.getValue() instanceof RightsRow row) {
           row.given()
-              .forEach(
-                  (side, total) -> {
-                    if (total.compareTo(given(before, entry.getKey().replica(), side)) > 0) {
-                      otherMembers.get().ifPresent(names -> requireMember(side.replica(), names));
-                    }
-                  });
+              .forEach((side, total) -> {
+                if (total.compareTo(given(before, entry.getKey().replica(), side)) > 0) {
+                  otherMembers.get().ifPresent(names -> requireMember(side.replica(), names));
+                }
+              });
         }
       }
     }

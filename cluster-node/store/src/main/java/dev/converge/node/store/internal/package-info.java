@@ -1,6 +1,4 @@
-/**
- * The implementation of the store: local buckets, their persistence, and gossip.
- */
+/** The implementation of the store: local buckets, their persistence, and gossip. */
 @NullMarked
 package dev.converge.node.store.internal;
 

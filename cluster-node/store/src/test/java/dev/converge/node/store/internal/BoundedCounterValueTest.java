@@ -1,17 +1,16 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.BoundedCounterValue;
-import dev.converge.node.store.Key;
-import dev.converge.node.store.NoRightsException;
-import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Writer;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.store.BoundedCounterValue;
+import dev.converge.node.store.Key;
+import dev.converge.node.store.NoRightsException;
+import dev.converge.node.store.StoreType;
+import dev.converge.node.store.Writer;
 import dev.converge.node.store.internal.type.RightsRow;
 import dev.converge.pekko.NodeClock;
 import java.math.BigInteger;
@@ -172,10 +171,8 @@ class BoundedCounterValueTest {
     assertThatThrownBy(
             () -> new RightsRow(births, BigInteger.ZERO, one, new TreeMap<>(), new TreeMap<>()))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(
-            () ->
-                new RightsRow(
-                    births, one.negate(), BigInteger.ZERO, new TreeMap<>(), new TreeMap<>()))
+    assertThatThrownBy(() ->
+            new RightsRow(births, one.negate(), BigInteger.ZERO, new TreeMap<>(), new TreeMap<>()))
         .isInstanceOf(IllegalArgumentException.class);
   }
 }

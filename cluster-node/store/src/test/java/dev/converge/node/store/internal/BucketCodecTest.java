@@ -1,9 +1,5 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.Element;
-import dev.converge.node.store.JsonValue;
-import dev.converge.node.store.StoreType;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +10,9 @@ import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.store.Element;
+import dev.converge.node.store.JsonValue;
+import dev.converge.node.store.StoreType;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.node.store.internal.bucket.DotRuns;
 import dev.converge.node.store.internal.bucket.Page;

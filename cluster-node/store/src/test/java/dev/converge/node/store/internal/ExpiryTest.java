@@ -1,14 +1,13 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.Element;
-import dev.converge.node.store.Key;
-import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Writer;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.store.Element;
+import dev.converge.node.store.Key;
+import dev.converge.node.store.StoreType;
+import dev.converge.node.store.Writer;
 import dev.converge.node.store.internal.StoreExpiry.Rule;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.node.store.internal.sync.StoreMessage;
@@ -77,12 +76,11 @@ class ExpiryTest {
       for (StoreGossip.Outgoing out : exchange.step(input, now)) {
         StoreMessage message =
             new StoreMessage(new StoreMessage.Sender(name, 1 << 20, 1), out.body());
-        flights.add(
-            () -> {
-              if (!cut.contains(name) && !cut.contains(out.peer())) {
-                node(out.peer()).step(new StoreGossip.Received(name, message));
-              }
-            });
+        flights.add(() -> {
+          if (!cut.contains(name) && !cut.contains(out.peer())) {
+            node(out.peer()).step(new StoreGossip.Received(name, message));
+          }
+        });
       }
     }
 

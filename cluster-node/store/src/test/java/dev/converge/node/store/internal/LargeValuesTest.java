@@ -1,11 +1,5 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.Consistency;
-import dev.converge.node.store.Element;
-import dev.converge.node.store.Key;
-import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Writer;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,6 +13,11 @@ import dev.converge.crdt.causal.DotStore;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
+import dev.converge.node.store.Consistency;
+import dev.converge.node.store.Element;
+import dev.converge.node.store.Key;
+import dev.converge.node.store.StoreType;
+import dev.converge.node.store.Writer;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.pekko.NodeClock;
 import java.io.File;
@@ -123,10 +122,9 @@ class LargeValuesTest {
     }
     try (ReplicatedStore store = open(new StoreLimits(1_000, 1_000, 10))) {
       for (int i = 0; i < 3; i++) {
-        assertThatThrownBy(
-                () ->
-                    write(store, type, operations.get(0), String.format(Locale.ROOT, add, 1_000))
-                        .join())
+        assertThatThrownBy(() ->
+                write(store, type, operations.get(0), String.format(Locale.ROOT, add, 1_000))
+                    .join())
             .hasMessageContaining("converge.store.max-value");
         if (remove != null) {
           write(store, type, operations.get(1), remove).join();

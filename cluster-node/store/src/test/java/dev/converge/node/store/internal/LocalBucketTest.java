@@ -1,14 +1,5 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.Element;
-import dev.converge.node.store.Entry;
-import dev.converge.node.store.JsonValue;
-import dev.converge.node.store.Key;
-import dev.converge.node.store.KeyTypeMismatchException;
-import dev.converge.node.store.StoreLimitException;
-import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Writer;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,6 +9,14 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
+import dev.converge.node.store.Element;
+import dev.converge.node.store.Entry;
+import dev.converge.node.store.JsonValue;
+import dev.converge.node.store.Key;
+import dev.converge.node.store.KeyTypeMismatchException;
+import dev.converge.node.store.StoreLimitException;
+import dev.converge.node.store.StoreType;
+import dev.converge.node.store.Writer;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.pekko.NodeClock;
 import java.math.BigInteger;

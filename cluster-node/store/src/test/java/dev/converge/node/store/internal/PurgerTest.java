@@ -1,14 +1,13 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.Element;
-import dev.converge.node.store.Key;
-import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Writer;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.store.Element;
+import dev.converge.node.store.Key;
+import dev.converge.node.store.StoreType;
+import dev.converge.node.store.Writer;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.pekko.NodeClock;
 import java.io.IOException;
@@ -129,10 +128,9 @@ class PurgerTest {
       node.purger.finish();
     }
     try (Running node = new Running()) {
-      node.purger.run(
-          () -> {
-            throw new AssertionError("a round has begun");
-          });
+      node.purger.run(() -> {
+        throw new AssertionError("a round has begun");
+      });
       node.delete("gone");
       // Leaves the value in the file, but no trace of the deletion in the rows that are loaded.
       node.database.rewrite(List.of(Buckets.of("gone")));

@@ -1,13 +1,12 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.Key;
-import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Writer;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.CausalPNCounter;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.store.Key;
+import dev.converge.node.store.StoreType;
+import dev.converge.node.store.Writer;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.node.store.internal.share.StoreResources;
 import dev.converge.node.store.internal.sync.PushPause;
@@ -186,13 +185,12 @@ class PushBatchesTest {
   void theWritesOfACommitSharePushesInOrderAndAnAwaitedOneEndsAPause() {
     try (ManualLoop manual = new ManualLoop()) {
       StoreLoop loop = manual.loop;
-      loop.together(
-          () -> {
-            loop.await(new Quorum(1, 1, 0, DELTA, 2));
-            manual.runTasks();
-            loop.await(new Quorum(2, 2, 0, DELTA, 2));
-            loop.push(parts(3, 4, 5, 6));
-          });
+      loop.together(() -> {
+        loop.await(new Quorum(1, 1, 0, DELTA, 2));
+        manual.runTasks();
+        loop.await(new Quorum(2, 2, 0, DELTA, 2));
+        loop.push(parts(3, 4, 5, 6));
+      });
       assertThat(manual.acknowledgedPush()).containsExactly(1, 2, 3, 4, 5, 6);
 
       loop.push(parts(7));

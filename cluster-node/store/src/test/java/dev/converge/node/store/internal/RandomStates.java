@@ -1,11 +1,5 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.Key;
-import dev.converge.node.store.KeyTypeMismatchException;
-import dev.converge.node.store.NoRightsException;
-import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Writer;
-
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.causal.CausalCrdt;
@@ -13,6 +7,11 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
+import dev.converge.node.store.Key;
+import dev.converge.node.store.KeyTypeMismatchException;
+import dev.converge.node.store.NoRightsException;
+import dev.converge.node.store.StoreType;
+import dev.converge.node.store.Writer;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.pekko.NodeClock;
 import java.nio.charset.StandardCharsets;

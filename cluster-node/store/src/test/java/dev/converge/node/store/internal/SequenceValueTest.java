@@ -1,11 +1,5 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.JsonValue;
-import dev.converge.node.store.Key;
-import dev.converge.node.store.SequenceValue;
-import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Writer;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +11,11 @@ import dev.converge.crdt.sequence.Text;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
+import dev.converge.node.store.JsonValue;
+import dev.converge.node.store.Key;
+import dev.converge.node.store.SequenceValue;
+import dev.converge.node.store.StoreType;
+import dev.converge.node.store.Writer;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.node.store.internal.bucket.Page;
 import dev.converge.node.store.internal.type.WireFormatException;

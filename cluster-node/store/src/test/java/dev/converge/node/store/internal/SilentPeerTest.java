@@ -1,10 +1,9 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.Writer;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.store.Writer;
 import dev.converge.node.store.internal.bucket.PeerTracker;
 import dev.converge.node.store.internal.sync.Quorum;
 import dev.converge.node.store.internal.sync.StoreMessage;

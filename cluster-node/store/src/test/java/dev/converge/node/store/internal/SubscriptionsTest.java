@@ -1,11 +1,10 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.DistributedData;
-import dev.converge.node.store.Entry;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.Variant;
+import dev.converge.node.store.DistributedData;
+import dev.converge.node.store.Entry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,15 +1,14 @@
 package dev.converge.node.store.internal;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.BoundedCounterValue;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.Mutation;
 import dev.converge.node.store.NoRightsException;
 import dev.converge.node.store.StoreType;
 import dev.converge.node.store.Writer;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.NodeClock;
 import java.math.BigInteger;
 import java.util.ArrayDeque;

@@ -1,13 +1,5 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.Element;
-import dev.converge.node.store.JsonValue;
-import dev.converge.node.store.Key;
-import dev.converge.node.store.Mutation;
-import dev.converge.node.store.NoRightsException;
-import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Writer;
-
 import static java.math.BigInteger.ONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +8,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.converge.crdt.CausalPNCounter;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.store.Element;
+import dev.converge.node.store.JsonValue;
+import dev.converge.node.store.Key;
+import dev.converge.node.store.Mutation;
+import dev.converge.node.store.NoRightsException;
+import dev.converge.node.store.StoreType;
+import dev.converge.node.store.Writer;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.pekko.NodeClock;
 import java.math.BigInteger;
@@ -284,20 +283,19 @@ class UpdateChainsTest {
     long first = Long.getLong("converge.seed", 1);
     int cases = Integer.getInteger("converge.histories", 50);
     return StoreType.names().stream()
-        .map(
-            type ->
-                DynamicTest.dynamicTest(
-                    type,
-                    () -> {
-                      for (long seed = first; seed < first + cases; seed++) {
-                        try {
-                          run(subjectOf(type), new Random(seed));
-                        } catch (RuntimeException | AssertionError e) {
-                          throw new AssertionError(
-                              "replay with -Dtest=UpdateChainsTest -Dconverge.seed=" + seed, e);
-                        }
-                      }
-                    }));
+        .map(type ->
+            DynamicTest.dynamicTest(
+                type,
+                () -> {
+                  for (long seed = first; seed < first + cases; seed++) {
+                    try {
+                      run(subjectOf(type), new Random(seed));
+                    } catch (RuntimeException | AssertionError e) {
+                      throw new AssertionError(
+                          "replay with -Dtest=UpdateChainsTest -Dconverge.seed=" + seed, e);
+                    }
+                  }
+                }));
   }
 
   private static <V extends CausalCrdt<V>, M> void run(Subject<V, M> subject, Random random) {

@@ -1,11 +1,5 @@
 package dev.converge.node.store.internal;
 
-import dev.converge.node.store.Element;
-import dev.converge.node.store.Key;
-import dev.converge.node.store.Mutation;
-import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Writer;
-
 import static java.math.BigInteger.ONE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,6 +12,11 @@ import dev.converge.crdt.CausalPNCounter;
 import dev.converge.crdt.ORSet;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.store.Element;
+import dev.converge.node.store.Key;
+import dev.converge.node.store.Mutation;
+import dev.converge.node.store.StoreType;
+import dev.converge.node.store.Writer;
 import dev.converge.pekko.NodeClock;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

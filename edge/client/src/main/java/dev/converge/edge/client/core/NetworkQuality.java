@@ -14,8 +14,7 @@ public enum NetworkQuality {
   /** 2G or slower: at most 10 writes per message. */
   POOR(10);
 
-  @InternalApi
-public final int items;
+  @InternalApi public final int items;
 
   NetworkQuality(int items) {
     this.items = items;

@@ -1,9 +1,8 @@
 package dev.converge.edge.client.core;
 
 import dev.converge.edge.client.internal.core.Input;
-
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.EntityState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

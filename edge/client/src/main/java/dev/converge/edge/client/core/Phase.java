@@ -29,7 +29,7 @@ public enum Phase {
 
   /** Returns whether syncing is suspended, so that no wake-up is scheduled. */
   @InternalApi
-public boolean isAtRest() {
+  public boolean isAtRest() {
     return this == PAUSED || this == STOPPED;
   }
 

@@ -1,7 +1,6 @@
 package dev.converge.edge.client.core;
 
 import dev.converge.crdt.internal.InternalApi;
-
 import dev.converge.edge.client.internal.value.Moment;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
@@ -61,7 +60,7 @@ public record Queued(
 
   /** Returns a write that was just made. */
   @InternalApi
-public static Queued made(
+  public static Queued made(
       long seq,
       WriteName name,
       EntityName entity,
@@ -95,7 +94,7 @@ public static Queued made(
 
   /** Returns this write as it is after a restart, when it is unknown what was sent. */
   @InternalApi
-public Queued old() {
+  public Queued old() {
     return status == Status.PENDING
         ? copy(name, Status.SENDING, isIn, place, tried, lastTry, tries, 0, rule, why)
         : notBefore == 0 ? this : later(0, tries, why);
@@ -106,7 +105,7 @@ public Queued old() {
    * a restart.
    */
   @InternalApi
-public Queued tried(long until) {
+  public Queued tried(long until) {
     return copy(name, status, isIn, place, until, lastTry, tries, notBefore, rule, why);
   }
 
@@ -125,13 +124,13 @@ public Queued tried(long until) {
    * know.
    */
   @InternalApi
-public boolean isUnsure() {
+  public boolean isUnsure() {
     return status == Status.SENDING;
   }
 
   /** Returns whether the write has, or may have, an event that {@code token} does not cover. */
   @InternalApi
-public boolean isBeyond(SessionToken token) {
+  public boolean isBeyond(SessionToken token) {
     return switch (status) {
       case PENDING, SENDING -> true;
       case APPLIED, SAFE -> place != null && !token.covers(place);
@@ -140,27 +139,27 @@ public boolean isBeyond(SessionToken token) {
   }
 
   @InternalApi
-public Queued sent(long until, long wall) {
+  public Queued sent(long until, long wall) {
     Status next = status == Status.PENDING ? Status.SENDING : status;
     return copy(name, next, isIn, place, Math.max(tried, until), wall, tries, 0, rule, why);
   }
 
   /** Records that the last gateway did not accept the write, and will not from that message. */
   @InternalApi
-public Queued notTaken(long triedBefore) {
+  public Queued notTaken(long triedBefore) {
     Status next = triedBefore == 0 && status == Status.SENDING ? Status.PENDING : status;
     return copy(name, next, isIn, place, triedBefore, lastTry, tries, notBefore, rule, why);
   }
 
   @InternalApi
-public Queued applied(
+  public Queued applied(
       SessionToken at, boolean isContained, @Nullable String byRule, @Nullable String because) {
     Status next = status == Status.SAFE ? Status.SAFE : Status.APPLIED;
     return copy(name, next, isIn || isContained, at, tried, lastTry, 0, 0, byRule, because);
   }
 
   @InternalApi
-public Queued withConflict(@Nullable String id) {
+  public Queued withConflict(@Nullable String id) {
     return new Queued(
         seq,
         name,
@@ -186,20 +185,20 @@ public Queued withConflict(@Nullable String id) {
 
   /** Marks the write as having had no effect, so there is nothing to show. */
   @InternalApi
-public Queued ledToNothing(@Nullable String byRule, @Nullable String because) {
+  public Queued ledToNothing(@Nullable String byRule, @Nullable String because) {
     return copy(name, Status.SAFE, true, null, tried, lastTry, 0, 0, byRule, because);
   }
 
   /** Records that the cluster has lost the write's event, so that it needs a verdict again. */
   @InternalApi
-public Queued lost() {
+  public Queued lost() {
     return copy(name, Status.SENDING, false, null, tried, lastTry, 0, 0, null, null)
         .withConflict(null);
   }
 
   /** Returns this write with an empty object in place of its command. */
   @InternalApi
-public Queued scrubbed() {
+  public Queued scrubbed() {
     return new Queued(
         seq,
         name,
@@ -224,12 +223,12 @@ public Queued scrubbed() {
   }
 
   @InternalApi
-public boolean isScrubbed() {
+  public boolean isScrubbed() {
     return size == SCRUBBED;
   }
 
   @InternalApi
-public Queued safe() {
+  public Queued safe() {
     return status == Status.APPLIED
         ? copy(name, Status.SAFE, isIn, place, tried, lastTry, tries, notBefore, rule, why)
         : this;
@@ -237,56 +236,56 @@ public Queued safe() {
 
   /** Marks a write to be sent again although a node has it. */
   @InternalApi
-public Queued notSafe() {
+  public Queued notSafe() {
     return status == Status.SAFE && place != null
         ? copy(name, Status.APPLIED, isIn, place, tried, lastTry, tries, notBefore, rule, why)
         : this;
   }
 
   @InternalApi
-public Queued left(Status next, @Nullable String byRule, @Nullable String because) {
+  public Queued left(Status next, @Nullable String byRule, @Nullable String because) {
     return copy(name, next, false, null, tried, lastTry, tries, 0, byRule, because);
   }
 
   @InternalApi
-public Queued withRefusalCode(@Nullable String code) {
+  public Queued withRefusalCode(@Nullable String code) {
     return new Queued(
         seq, name, entity, seen, schema, size, at, steady, status, isIn, place, tried, lastTry,
         tries, notBefore, rule, why, conflict, code, handling);
   }
 
   @InternalApi
-public Queued later(long next, int failures, @Nullable String because) {
+  public Queued later(long next, int failures, @Nullable String because) {
     return copy(
         name, status, isIn, place, tried, lastTry, failures, next, isHeld() ? null : rule, because);
   }
 
   @InternalApi
-public Queued held() {
+  public Queued held() {
     return copy(name, status, isIn, place, tried, lastTry, tries, notBefore, Verdict.HELD, why);
   }
 
   /** Returns whether the last verdict was to wait for other nodes. */
   @InternalApi
-public boolean isHeld() {
+  public boolean isHeld() {
     return Verdict.HELD.equals(rule);
   }
 
   /** Requeues the write under its old name, at the application's request. */
   @InternalApi
-public Queued again() {
+  public Queued again() {
     return copy(name, Status.PENDING, false, null, 0, lastTry, 0, 0, null, null);
   }
 
   /** Requeues the write under a name that was never sent. */
   @InternalApi
-public Queued renamed(WriteName other) {
+  public Queued renamed(WriteName other) {
     return copy(other, Status.PENDING, false, null, 0, lastTry, tries, 0, null, null);
   }
 
   /** Returns this write as made from another confirmed state. */
   @InternalApi
-public Queued madeFrom(SessionToken state) {
+  public Queued madeFrom(SessionToken state) {
     return new Queued(
         seq,
         name,
@@ -311,7 +310,7 @@ public Queued madeFrom(SessionToken state) {
   }
 
   @InternalApi
-public Queued in(boolean isContained) {
+  public Queued in(boolean isContained) {
     return isContained == isIn
         ? this
         : copy(name, status, isContained, place, tried, lastTry, tries, notBefore, rule, why);

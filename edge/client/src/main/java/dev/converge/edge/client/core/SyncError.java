@@ -1,7 +1,6 @@
 package dev.converge.edge.client.core;
 
 import dev.converge.crdt.internal.InternalApi;
-
 import dev.converge.edge.protocol.Frame;
 
 /**
@@ -65,7 +64,7 @@ public record SyncError(String code, String message) {
   public static final String ROLLED_BACK = "rolled-back";
 
   @InternalApi
-public static SyncError of(Frame.Problem problem) {
+  public static SyncError of(Frame.Problem problem) {
     return new SyncError(problem.code(), problem.detail());
   }
 

@@ -1,7 +1,6 @@
 package dev.converge.edge.client.crypto;
 
 import dev.converge.crdt.internal.InternalApi;
-
 import dev.converge.entity.internal.builtin.SealedValue;
 import java.util.HashMap;
 import java.util.Map;
@@ -50,12 +49,12 @@ public final class Keyring {
   }
 
   @InternalApi
-public @Nullable String current() {
+  public @Nullable String current() {
     return current;
   }
 
   @InternalApi
-public @Nullable SecretKey get(String id) {
+  public @Nullable SecretKey get(String id) {
     return keys.get(id);
   }
 }

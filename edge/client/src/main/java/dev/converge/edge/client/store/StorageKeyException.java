@@ -7,7 +7,7 @@ public final class StorageKeyException extends StoreException {
   private static final long serialVersionUID = 1L;
 
   @InternalApi
-public StorageKeyException(String message) {
+  public StorageKeyException(String message) {
     super(message, null);
   }
 }

@@ -10,11 +10,11 @@ import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.store.StorageFullException;
 import dev.converge.edge.client.store.StoreException;
+import dev.converge.entity.internal.json.Numbers;
+import dev.converge.entity.internal.telemetry.ReadingMigrator;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
-import dev.converge.entity.internal.json.Numbers;
 import dev.converge.telemetry.Reading;
-import dev.converge.entity.internal.telemetry.ReadingMigrator;
 import dev.converge.telemetry.ReadingSchemas;
 import dev.converge.telemetry.TelemetryType;
 import java.io.File;
@@ -108,13 +108,12 @@ public final class EdgeTelemetry implements AutoCloseable {
             config.type(new TelemetryType(options.schemas())).write(TelemetryType.NAME, policy));
     try {
       TelemetryLog log =
-          onDisk(
-              () ->
-                  new TelemetryLog(
-                      folder.toPath().resolve("telemetry"),
-                      timed,
-                      config.survivesPowerLoss(),
-                      config.storageKeys()));
+          onDisk(() ->
+              new TelemetryLog(
+                  folder.toPath().resolve("telemetry"),
+                  timed,
+                  config.survivesPowerLoss(),
+                  config.storageKeys()));
       EdgeTelemetry telemetry = new EdgeTelemetry(client, log, config, timed);
       telemetry.start(Math.min(TICK_MILLIS, options.segmentAge().toMillis()));
       return telemetry;
@@ -299,9 +298,8 @@ public final class EdgeTelemetry implements AutoCloseable {
       client.close();
       flushes
           .keySet()
-          .forEach(
-              flush ->
-                  flush.completeExceptionally(new IllegalStateException("the device is closed")));
+          .forEach(flush ->
+              flush.completeExceptionally(new IllegalStateException("the device is closed")));
     }
   }
 }

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.internal.store.StorageCipher;
-import dev.converge.node.json.Json;
 import dev.converge.entity.internal.platform.DurableFiles;
 import dev.converge.entity.internal.telemetry.Segment;
+import dev.converge.node.json.Json;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;

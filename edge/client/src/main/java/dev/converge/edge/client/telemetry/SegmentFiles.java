@@ -1,11 +1,11 @@
 package dev.converge.edge.client.telemetry;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.entity.internal.platform.PrivateFiles;
+import dev.converge.entity.internal.telemetry.Segment;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
-import dev.converge.entity.internal.platform.PrivateFiles;
 import dev.converge.telemetry.Reading;
-import dev.converge.entity.internal.telemetry.Segment;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

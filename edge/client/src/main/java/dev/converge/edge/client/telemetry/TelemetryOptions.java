@@ -3,9 +3,9 @@ package dev.converge.edge.client.telemetry;
 import static dev.converge.edge.client.internal.shell.ConfigReader.amount;
 
 import dev.converge.edge.client.internal.shell.ConfigReader;
+import dev.converge.entity.internal.telemetry.Segment;
 import dev.converge.node.json.Fields;
 import dev.converge.telemetry.ReadingSchemas;
-import dev.converge.entity.internal.telemetry.Segment;
 import java.io.File;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -95,11 +95,10 @@ public record TelemetryOptions(
    * segments.
    */
   public TelemetryOptions retention(Duration age, long bytes) {
-    return with(
-        next -> {
-          next.retention = age;
-          next.maxBytes = bytes;
-        });
+    return with(next -> {
+      next.retention = age;
+      next.maxBytes = bytes;
+    });
   }
 
   /** Returns a copy with the given schemas of reading types. */
@@ -113,11 +112,10 @@ public record TelemetryOptions(
    * dev.converge.edge.client.Platform}.
    */
   public TelemetryOptions clocks(LongSupplier wall, LongSupplier steady) {
-    return with(
-        next -> {
-          next.wallMillis = wall;
-          next.steadyMillis = steady;
-        });
+    return with(next -> {
+      next.wallMillis = wall;
+      next.steadyMillis = steady;
+    });
   }
 
   private TelemetryOptions with(Consumer<Draft> change) {

@@ -1,16 +1,15 @@
 package dev.converge.edge.client.core;
 
-import dev.converge.edge.client.internal.core.EntityRange;
-import dev.converge.edge.client.internal.core.Input;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.edge.client.internal.core.EntityRange;
+import dev.converge.edge.client.internal.core.Input;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.BatchPart;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.EntityState;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.Limits;
-import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.node.json.Json;
 import java.util.HashSet;

@@ -40,15 +40,14 @@ class DeviceHistoriesTest {
   private void playAll(long first) {
     LongStream.range(first, first + HISTORIES)
         .parallel()
-        .forEach(
-            seed -> {
-              try {
-                play(seed, Set.of());
-              } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError(
-                    "replay with -Dconverge.seed=" + seed + ": " + e.getMessage(), e);
-              }
-            });
+        .forEach(seed -> {
+          try {
+            play(seed, Set.of());
+          } catch (AssertionError | RuntimeException e) {
+            throw new AssertionError(
+                "replay with -Dconverge.seed=" + seed + ": " + e.getMessage(), e);
+          }
+        });
   }
 
   @Test

@@ -1,15 +1,14 @@
 package dev.converge.edge.client.core;
 
-import dev.converge.edge.client.internal.core.EntityRange;
-import dev.converge.edge.client.internal.core.Input;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.edge.client.internal.core.EntityRange;
+import dev.converge.edge.client.internal.core.Input;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.edge.protocol.internal.EntityState;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

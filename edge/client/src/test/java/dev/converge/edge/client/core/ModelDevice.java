@@ -1,5 +1,8 @@
 package dev.converge.edge.client.core;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.client.internal.core.Contents;
 import dev.converge.edge.client.internal.core.DeviceState;
 import dev.converge.edge.client.internal.core.DeviceSync;
@@ -8,16 +11,12 @@ import dev.converge.edge.client.internal.core.Input;
 import dev.converge.edge.client.internal.core.PendingQueue;
 import dev.converge.edge.client.internal.core.Session;
 import dev.converge.edge.client.internal.core.SyncStep;
-
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.converge.crdt.persistent.PersistentMap;
+import dev.converge.edge.client.internal.store.MemoryStore;
 import dev.converge.edge.client.internal.value.DeviceIdentity;
 import dev.converge.edge.client.internal.value.Moment;
 import dev.converge.edge.client.internal.value.TrackedEntity;
-import dev.converge.edge.client.internal.store.MemoryStore;
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.EntityState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -255,11 +254,8 @@ final class ModelDevice {
   private Frame decoded(Frame.Changes changes) {
     Frame.Problem unreadable = Frame.Problem.of(SyncError.UNREADABLE, "a newer version");
     List<EntityState> items = new ArrayList<>(changes.items());
-    items.replaceAll(
-        item ->
-            item.form() > typeVersion
-                ? EntityState.failed(item.type(), item.id(), unreadable)
-                : item);
+    items.replaceAll(item ->
+        item.form() > typeVersion ? EntityState.failed(item.type(), item.id(), unreadable) : item);
     return new Frame.Changes(
         changes.ask(), items, changes.from(), changes.finalTo(), changes.more());
   }

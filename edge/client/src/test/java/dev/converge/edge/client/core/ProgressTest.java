@@ -1,17 +1,16 @@
 package dev.converge.edge.client.core;
 
-import dev.converge.edge.client.internal.core.EntityRange;
-import dev.converge.edge.client.internal.core.Input;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.converge.edge.protocol.internal.EntityState;
-import dev.converge.edge.protocol.internal.Filter;
+import dev.converge.edge.client.internal.core.EntityRange;
+import dev.converge.edge.client.internal.core.Input;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
-import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.edge.protocol.internal.Filter;
+import dev.converge.edge.protocol.internal.WriteItem;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -288,9 +287,8 @@ class ProgressTest extends DrivenDevice {
     write("n", Priority.NORMAL, 0);
     write("n", Priority.NORMAL, 0);
     connectInOrder();
-    answer(
-        name ->
-            name.number() == 1 ? Verdict.refused(name, "x", "no") : Verdict.applied(name, PLACE));
+    answer(name ->
+        name.number() == 1 ? Verdict.refused(name, "x", "no") : Verdict.applied(name, PLACE));
     states();
     take(new Input.Again(1));
     wakeWhenDue();

@@ -1,10 +1,9 @@
 package dev.converge.edge.client.core;
 
-import dev.converge.edge.client.internal.core.EntityRange;
-import dev.converge.edge.client.internal.core.Input;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.edge.client.internal.core.EntityRange;
+import dev.converge.edge.client.internal.core.Input;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.pekko.SessionToken;
 import java.util.ArrayDeque;

@@ -2,14 +2,14 @@ package dev.converge.edge.client.core;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteName;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.Limits;
-import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.WriteItem;
-import dev.converge.edge.protocol.WriteName;
 import dev.converge.pekko.SessionToken;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -182,12 +182,11 @@ final class RuledModel {
     }
     Map<EntityName, SessionToken> readable = readable();
     VersionVector from = positions(cursor[0]);
-    readable.forEach(
-        (entity, seen) -> {
-          if (!from.covers(seen.positions()) || !cursor[1].contains(team(entity))) {
-            names.add(entity);
-          }
-        });
+    readable.forEach((entity, seen) -> {
+      if (!from.covers(seen.positions()) || !cursor[1].contains(team(entity))) {
+        names.add(entity);
+      }
+    });
     List<WriteName> safe = new ArrayList<>(unsafe.keySet());
     safe.removeIf(name -> !held[1].covers(unsafe.get(name)) || (gateway == 0 && isIsolated));
     if (mayWait && names.isEmpty() && safe.isEmpty() && !hasNewGroups) {

@@ -1,20 +1,19 @@
 package dev.converge.edge.client.core;
 
-import dev.converge.edge.client.internal.core.DeviceState;
-import dev.converge.edge.client.internal.core.DeviceSync;
-import dev.converge.edge.client.internal.core.Effect;
-import dev.converge.edge.client.internal.core.EntityRange;
-import dev.converge.edge.client.internal.core.Input;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.edge.client.internal.core.DeviceState;
+import dev.converge.edge.client.internal.core.DeviceSync;
+import dev.converge.edge.client.internal.core.Effect;
+import dev.converge.edge.client.internal.core.EntityRange;
+import dev.converge.edge.client.internal.core.Input;
+import dev.converge.edge.client.internal.store.MemoryStore;
 import dev.converge.edge.client.internal.value.DeviceIdentity;
 import dev.converge.edge.client.internal.value.Moment;
-import dev.converge.edge.client.internal.store.MemoryStore;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.Limits;

@@ -1,12 +1,11 @@
 package dev.converge.edge.client.core;
 
-import dev.converge.edge.client.internal.core.EntityRange;
-import dev.converge.edge.client.internal.core.Input;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.edge.client.internal.core.EntityRange;
+import dev.converge.edge.client.internal.core.Input;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.EntityState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

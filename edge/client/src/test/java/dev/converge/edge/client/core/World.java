@@ -2,11 +2,10 @@ package dev.converge.edge.client.core;
 
 import dev.converge.edge.client.internal.core.DeviceState;
 import dev.converge.edge.client.internal.core.Input;
-
-import dev.converge.edge.client.internal.value.TrackedEntity;
 import dev.converge.edge.client.internal.store.MemoryStore;
-import dev.converge.edge.protocol.internal.EntityState;
+import dev.converge.edge.client.internal.value.TrackedEntity;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.engine.event.ReplicatedEvent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -459,10 +458,9 @@ final class World {
                   || picky.contains(seen)
                   || cluster.rolledBack.contains(seen)
                   || nodes.get(0).journal().stream()
-                      .anyMatch(
-                          other ->
-                              other.event().payload().equals(seen)
-                                  && event.context().contains(other.event().dot())),
+                      .anyMatch(other ->
+                          other.event().payload().equals(seen)
+                              && event.context().contains(other.event().dot())),
               device,
               write.tag() + " does not know of " + seen);
         }

@@ -1,12 +1,11 @@
 package dev.converge.edge.client.crypto;
 
-import dev.converge.edge.client.internal.crypto.SealedDocument;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.internal.crypto.SealedDocument;
 import dev.converge.edge.client.internal.view.EngineView;
 import dev.converge.entity.internal.builtin.DocumentPolicy;
 import dev.converge.entity.internal.builtin.DocumentType;
@@ -81,14 +80,11 @@ class SealedVectorsTest {
         new SealedDocument(all, new EntityName("patient", "p1"), Json.object());
     assertThat(
             Stream.of(true, true, false)
-                .map(
-                    flag ->
-                        document
-                            .seal(
-                                Json.tree(
-                                    Map.of("command", "patch", "fields", Map.of("ill", flag))))
-                            .at("/fields/ill")
-                            .asText()))
+                .map(flag ->
+                    document
+                        .seal(Json.tree(Map.of("command", "patch", "fields", Map.of("ill", flag))))
+                        .at("/fields/ill")
+                        .asText()))
         .doesNotHaveDuplicates()
         .allMatch(value -> value.matches("sealed:1:k:.{80}"));
   }

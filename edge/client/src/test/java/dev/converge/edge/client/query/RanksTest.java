@@ -1,13 +1,12 @@
 package dev.converge.edge.client.query;
 
-import dev.converge.edge.client.internal.query.JsonOrder;
-
 import static dev.converge.edge.client.query.Ranks.rankBetween;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.converge.edge.client.internal.query.JsonOrder;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import java.io.IOException;
 import java.nio.file.Files;

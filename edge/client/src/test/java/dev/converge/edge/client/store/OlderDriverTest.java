@@ -1,9 +1,8 @@
 package dev.converge.edge.client.store;
 
-import dev.converge.edge.client.internal.store.JdbcDatabase;
-
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import dev.converge.edge.client.internal.store.JdbcDatabase;
 import dev.converge.entity.internal.platform.SqliteLoader;
 import java.net.URL;
 import java.net.URLClassLoader;

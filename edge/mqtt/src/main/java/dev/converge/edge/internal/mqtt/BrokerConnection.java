@@ -84,26 +84,25 @@ public final class BrokerConnection {
    * @param will published by the broker however the connection ends
    */
   public void open(BrokerTls tls, String name, int keepAlive, Packet will, List<String> filters) {
-    spawn(
-        () -> {
-          try {
-            Mqtt5AsyncClient client = client(tls, name + "-" + randomId());
-            client
-                .connectWith()
-                .keepAlive(keepAlive)
-                .willPublish(Publications.of(will))
-                .restrictions()
-                .maximumPacketSize(Broker.LARGEST_PACKET)
-                .sendTopicAliasMaximum(0)
-                .applyRestrictions()
-                .send()
-                .thenCompose(answer -> subscribe(client, answer, filters))
-                .thenRun(events::connected)
-                .exceptionally(this::fail);
-          } catch (RuntimeException e) {
-            fail(e);
-          }
-        });
+    spawn(() -> {
+      try {
+        Mqtt5AsyncClient client = client(tls, name + "-" + randomId());
+        client
+            .connectWith()
+            .keepAlive(keepAlive)
+            .willPublish(Publications.of(will))
+            .restrictions()
+            .maximumPacketSize(Broker.LARGEST_PACKET)
+            .sendTopicAliasMaximum(0)
+            .applyRestrictions()
+            .send()
+            .thenCompose(answer -> subscribe(client, answer, filters))
+            .thenRun(events::connected)
+            .exceptionally(this::fail);
+      } catch (RuntimeException e) {
+        fail(e);
+      }
+    });
   }
 
   /** Returns an identifier that other clients of the broker cannot guess. */
@@ -147,25 +146,23 @@ public final class BrokerConnection {
         .subscribeWith()
         .addSubscriptions(
             filters.stream()
-                .map(
-                    filter ->
-                        Mqtt5Subscription.builder()
-                            .topicFilter(filter)
-                            .qos(MqttQos.AT_LEAST_ONCE)
-                            .build()))
+                .map(filter ->
+                    Mqtt5Subscription.builder()
+                        .topicFilter(filter)
+                        .qos(MqttQos.AT_LEAST_ONCE)
+                        .build()))
         .send()
-        .thenAccept(
-            granted -> {
-              for (int i = 0; i < filters.size(); i++) {
-                if (granted.getReasonCodes().get(i).isError()) {
-                  throw new IllegalStateException(
-                      "the broker rejected the subscription to "
-                          + filters.get(i).replaceFirst("^\\$share/[^/]+", "\\$share/GROUP")
-                          + ": "
-                          + granted.getReasonCodes().get(i));
-                }
-              }
-            });
+        .thenAccept(granted -> {
+          for (int i = 0; i < filters.size(); i++) {
+            if (granted.getReasonCodes().get(i).isError()) {
+              throw new IllegalStateException(
+                  "the broker rejected the subscription to "
+                      + filters.get(i).replaceFirst("^\\$share/[^/]+", "\\$share/GROUP")
+                      + ": "
+                      + granted.getReasonCodes().get(i));
+            }
+          }
+        });
   }
 
   private void received(Mqtt5Publish publish) {
@@ -234,11 +231,10 @@ public final class BrokerConnection {
     synchronized (this) {
       outgoing.onComplete(); // an open stream would keep the connection's thread alive
     }
-    accepted.thenAccept(
-        client ->
-            client
-                .disconnectWith()
-                .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
-                .send());
+    accepted.thenAccept(client ->
+        client
+            .disconnectWith()
+            .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
+            .send());
   }
 }

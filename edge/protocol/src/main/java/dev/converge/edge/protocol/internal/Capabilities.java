@@ -2,7 +2,6 @@ package dev.converge.edge.protocol.internal;
 
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
-
 import java.util.Set;
 import java.util.TreeSet;
 

@@ -1,7 +1,6 @@
 package dev.converge.edge.protocol.internal;
 
 import dev.converge.edge.protocol.Frame;
-
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

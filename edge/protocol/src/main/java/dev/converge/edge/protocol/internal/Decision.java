@@ -1,11 +1,10 @@
 package dev.converge.edge.protocol.internal;
 
-import dev.converge.edge.protocol.Verdict;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.converge.edge.protocol.Verdict;
 
 /**
  * The command that resolves a conflict, accepted by entities of every type. A decision is a regular

@@ -1,8 +1,7 @@
 package dev.converge.edge.protocol.internal;
 
-import dev.converge.edge.protocol.Frame;
-
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.protocol.Frame;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -46,17 +46,14 @@ public record Filter(
       throw new IllegalArgumentException("a filter must not have both ids and a prefix");
     }
     Map<String, List<JsonNode>> conditions = new TreeMap<>();
-    where.forEach(
-        (path, values) -> {
-          if (path.isEmpty()
-              || values.isEmpty()
-              || !values.stream().allMatch(JsonNode::isValueNode)) {
-            throw new IllegalArgumentException(
-                "a condition must have a path and a string, number, boolean or null value,"
-                    + " or a non-empty list of such values");
-          }
-          conditions.put(path, List.copyOf(values));
-        });
+    where.forEach((path, values) -> {
+      if (path.isEmpty() || values.isEmpty() || !values.stream().allMatch(JsonNode::isValueNode)) {
+        throw new IllegalArgumentException(
+            "a condition must have a path and a string, number, boolean or null value,"
+                + " or a non-empty list of such values");
+      }
+      conditions.put(path, List.copyOf(values));
+    });
     where = conditions.isEmpty() ? Collections.emptyMap() : Collections.unmodifiableMap(conditions);
   }
 

@@ -1,7 +1,5 @@
 package dev.converge.edge.protocol.internal;
 
-import dev.converge.edge.protocol.Frame;
-
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -14,6 +12,7 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.converge.edge.protocol.Frame;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,6 @@
 package dev.converge.edge.protocol.internal;
 
 import dev.converge.edge.protocol.Frame;
-
 import org.jspecify.annotations.Nullable;
 
 /** A message that cannot be read; what to answer is {@link #problem}. */

@@ -1,10 +1,9 @@
 package dev.converge.edge.protocol.internal;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
-
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

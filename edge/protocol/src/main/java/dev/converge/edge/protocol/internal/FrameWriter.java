@@ -1,12 +1,11 @@
 package dev.converge.edge.protocol.internal;
 
-import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.Verdict;
-import dev.converge.edge.protocol.WriteName;
-
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteName;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -264,12 +263,10 @@ final class FrameWriter {
         }
         filter
             .where()
-            .forEach(
-                (path, values) ->
-                    one.withObjectProperty("where")
-                        .set(
-                            path,
-                            values.size() == 1 ? values.get(0) : one.arrayNode().addAll(values)));
+            .forEach((path, values) ->
+                one.withObjectProperty("where")
+                    .set(
+                        path, values.size() == 1 ? values.get(0) : one.arrayNode().addAll(values)));
       }
     }
   }

@@ -1,7 +1,6 @@
 package dev.converge.edge.protocol.internal;
 
 import dev.converge.edge.protocol.Frame;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,9 +1,8 @@
 package dev.converge.edge.protocol.internal;
 
-import dev.converge.edge.protocol.Frame;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.converge.edge.protocol.Frame;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.regex.Pattern;

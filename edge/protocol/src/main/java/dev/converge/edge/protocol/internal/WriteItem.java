@@ -1,9 +1,8 @@
 package dev.converge.edge.protocol.internal;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.WriteName;
-
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 
 /**

@@ -1,8 +1,5 @@
 package dev.converge.edge.protocol.internal;
 
-import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.Vectors;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -13,6 +10,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Vectors;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;

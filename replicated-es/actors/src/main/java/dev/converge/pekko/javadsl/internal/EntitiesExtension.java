@@ -10,9 +10,7 @@ import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds the entities of an actor system's node. Thread-safe.
- */
+/** Finds the entities of an actor system's node. Thread-safe. */
 public final class EntitiesExtension implements Extension {
   /** A consumer of actor systems, in a module that depends on this one. */
   private static final String STARTER = "dev.converge.node.extension.internal.OnDemand";
@@ -76,16 +74,15 @@ public final class EntitiesExtension implements Extension {
       }
       return node();
     }
-    return node.thenCompose(
-        it -> {
-          if (!it.terminated().toCompletableFuture().isDone()) {
-            return CompletableFuture.<Node>completedStage(it);
-          }
-          if (attached != node) {
-            return node();
-          }
-          throw missing("its node has stopped; attach a running one with node.attach(system)");
-        });
+    return node.thenCompose(it -> {
+      if (!it.terminated().toCompletableFuture().isDone()) {
+        return CompletableFuture.<Node>completedStage(it);
+      }
+      if (attached != node) {
+        return node();
+      }
+      throw missing("its node has stopped; attach a running one with node.attach(system)");
+    });
   }
 
   @SuppressWarnings("unchecked") // see STARTER

@@ -42,11 +42,10 @@ public final class LateMessages {
     if (!isWatching.getAndSet(true)) {
       ActorRef<DeadLetter> watcher =
           system.systemActorOf(
-              Behaviors.receiveMessage(
-                  letter -> {
-                    take(letter);
-                    return Behaviors.same();
-                  }),
+              Behaviors.receiveMessage(letter -> {
+                take(letter);
+                return Behaviors.same();
+              }),
               "converge-late-messages",
               Props.empty());
       system.classicSystem().eventStream().subscribe(Adapter.toClassic(watcher), DeadLetter.class);

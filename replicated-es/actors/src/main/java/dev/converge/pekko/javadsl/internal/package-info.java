@@ -1,6 +1,4 @@
-/**
- * Connects an actor system with its node's entities.
- */
+/** Connects an actor system with its node's entities. */
 @NullMarked
 package dev.converge.pekko.javadsl.internal;
 

@@ -230,25 +230,24 @@ public class CausalBuffer<E> {
           .forEach(dot -> needed.merge(dot.replica(), dot.sequence(), Math::max));
     }
     List<DotRange> gaps = new ArrayList<>();
-    needed.forEach(
-        (replica, last) -> {
-          long next = vector.get(replica) + 1;
-          if (next > last) {
-            return;
-          }
-          // Ranges between the waiting dots, not one look per dot: a forged dot may be far away.
-          for (Dot held : waiting.subMap(new Dot(replica, next), new Dot(replica, last)).keySet()) {
-            if (held.sequence() > next) {
-              gaps.add(new DotRange(replica, next, held.sequence() - 1));
-            }
-            next = held.sequence() + 1;
-          }
-          if (next <= last && !waiting.containsKey(new Dot(replica, last))) {
-            gaps.add(new DotRange(replica, next, last));
-          } else if (next < last) {
-            gaps.add(new DotRange(replica, next, last - 1));
-          }
-        });
+    needed.forEach((replica, last) -> {
+      long next = vector.get(replica) + 1;
+      if (next > last) {
+        return;
+      }
+      // Ranges between the waiting dots, not one look per dot: a forged dot may be far away.
+      for (Dot held : waiting.subMap(new Dot(replica, next), new Dot(replica, last)).keySet()) {
+        if (held.sequence() > next) {
+          gaps.add(new DotRange(replica, next, held.sequence() - 1));
+        }
+        next = held.sequence() + 1;
+      }
+      if (next <= last && !waiting.containsKey(new Dot(replica, last))) {
+        gaps.add(new DotRange(replica, next, last));
+      } else if (next < last) {
+        gaps.add(new DotRange(replica, next, last - 1));
+      }
+    });
     return gaps;
   }
 }

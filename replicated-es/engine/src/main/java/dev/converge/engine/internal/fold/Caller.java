@@ -1,15 +1,14 @@
 package dev.converge.engine.internal.fold;
 
-import dev.converge.engine.fold.EntityModel;
-import dev.converge.engine.fold.EventContext;
-import dev.converge.engine.fold.FoldException;
-
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.conflict.Conflict;
 import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Resolution;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.EntityModel;
+import dev.converge.engine.fold.EventContext;
+import dev.converge.engine.fold.FoldException;
 import java.util.Collections;
 import java.util.Objects;
 import java.util.Set;

@@ -75,10 +75,9 @@ public final class ConflictingEventNeeds {
     return other.boundaries.entrySet().stream()
             .allMatch(one -> boundariesOf(one.getKey()).containsAll(one.getValue()))
         && other.allAfter.entrySet().stream()
-            .allMatch(
-                one ->
-                    allAfter.getOrDefault(one.getKey(), Long.MAX_VALUE) <= one.getValue()
-                        && until.compareTo(other.until) >= 0);
+            .allMatch(one ->
+                allAfter.getOrDefault(one.getKey(), Long.MAX_VALUE) <= one.getValue()
+                    && until.compareTo(other.until) >= 0);
   }
 
   /** Returns whether a fold can meet these needs if it starts with these omissions. */

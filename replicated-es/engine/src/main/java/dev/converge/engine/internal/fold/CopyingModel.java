@@ -1,7 +1,6 @@
 package dev.converge.engine.internal.fold;
 
 import dev.converge.engine.fold.EntityModel;
-
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

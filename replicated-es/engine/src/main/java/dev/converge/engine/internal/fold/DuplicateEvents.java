@@ -1,7 +1,5 @@
 package dev.converge.engine.internal.fold;
 
-import dev.converge.engine.fold.RepeatedEvent;
-
 import static dev.converge.crdt.internal.Backports.listOf;
 
 import dev.converge.crdt.clock.CausalContext;
@@ -9,6 +7,7 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.conflict.Resolution;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.RepeatedEvent;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -153,11 +152,10 @@ final class DuplicateEvents {
   /** Returns the duplicates that have left memory, for storage. */
   List<RepeatedEvent> of(VersionVector released) {
     List<RepeatedEvent> all = new ArrayList<>();
-    repeats.forEach(
-        (dot, others) ->
-            others.stream()
-                .filter(released::contains)
-                .forEach(event -> all.add(new RepeatedEvent(event, dot))));
+    repeats.forEach((dot, others) ->
+        others.stream()
+            .filter(released::contains)
+            .forEach(event -> all.add(new RepeatedEvent(event, dot))));
     return all;
   }
 

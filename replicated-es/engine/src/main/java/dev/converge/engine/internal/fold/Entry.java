@@ -1,12 +1,11 @@
 package dev.converge.engine.internal.fold;
 
-import dev.converge.engine.fold.FoldException;
-import dev.converge.engine.fold.Judged;
-
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Resolution;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.fold.Judged;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;

@@ -1,10 +1,9 @@
 package dev.converge.engine.internal.fold;
 
-import dev.converge.engine.fold.FoldException;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.FoldException;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;

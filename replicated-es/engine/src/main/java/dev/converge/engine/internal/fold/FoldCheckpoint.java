@@ -1,14 +1,13 @@
 package dev.converge.engine.internal.fold;
 
-import dev.converge.engine.fold.EntityModel;
-import dev.converge.engine.fold.Judged;
-import dev.converge.engine.fold.RepeatedEvent;
-
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.EntityModel;
+import dev.converge.engine.fold.Judged;
+import dev.converge.engine.fold.RepeatedEvent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,9 @@
 package dev.converge.engine.internal.fold;
 
-import dev.converge.engine.fold.Judged;
-
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.conflict.Escalation;
+import dev.converge.engine.fold.Judged;
 import java.util.List;
 
 /**

@@ -1,12 +1,5 @@
 package dev.converge.engine.internal.fold;
 
-import dev.converge.engine.fold.EntityModel;
-import dev.converge.engine.fold.EventContext;
-import dev.converge.engine.fold.FoldException;
-import dev.converge.engine.fold.Folded;
-import dev.converge.engine.fold.HistoryPage;
-import dev.converge.engine.fold.Judged;
-
 import static dev.converge.crdt.internal.Backports.listOf;
 
 import dev.converge.crdt.clock.CausalContext;
@@ -17,6 +10,12 @@ import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Escalation;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.EntityModel;
+import dev.converge.engine.fold.EventContext;
+import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.fold.Folded;
+import dev.converge.engine.fold.HistoryPage;
+import dev.converge.engine.fold.Judged;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

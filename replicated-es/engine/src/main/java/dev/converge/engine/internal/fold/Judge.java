@@ -1,11 +1,10 @@
 package dev.converge.engine.internal.fold;
 
-import dev.converge.engine.fold.EventContext;
-import dev.converge.engine.fold.FoldException;
-
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.EventContext;
+import dev.converge.engine.fold.FoldException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

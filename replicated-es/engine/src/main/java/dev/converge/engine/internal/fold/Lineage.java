@@ -2,7 +2,6 @@ package dev.converge.engine.internal.fold;
 
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
-
 import java.util.Objects;
 
 /**

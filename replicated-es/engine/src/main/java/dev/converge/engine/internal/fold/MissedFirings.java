@@ -1,12 +1,11 @@
 package dev.converge.engine.internal.fold;
 
-import dev.converge.engine.fold.EntityModel;
-
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Escalation;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.EntityModel;
 import java.util.Comparator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,13 +52,12 @@ final class MissedFirings {
         .filter(
             it -> OriginIndex.remembers(model.rememberRequestsMillis(), it.time(), event.time()))
         .min(ORDER)
-        .map(
-            it ->
-                new Decision.Escalate<E>(
-                    Escalation.TIMER_FIRED
-                        + ("written before the firing " + it.id().request())
-                        + ", but recovered after it",
-                    decision.effectOf(event.payload()).isPresent()))
+        .map(it ->
+            new Decision.Escalate<E>(
+                Escalation.TIMER_FIRED
+                    + ("written before the firing " + it.id().request())
+                    + ", but recovered after it",
+                decision.effectOf(event.payload()).isPresent()))
         .orElse(null);
   }
 

@@ -1,10 +1,5 @@
 package dev.converge.engine.internal.fold;
 
-import dev.converge.engine.fold.EntityModel;
-import dev.converge.engine.fold.EventContext;
-import dev.converge.engine.fold.FoldException;
-import dev.converge.engine.fold.Folded;
-
 import static dev.converge.crdt.internal.Backports.listOf;
 
 import dev.converge.crdt.clock.CausalContext;
@@ -18,6 +13,10 @@ import dev.converge.engine.conflict.Resolution;
 import dev.converge.engine.conflict.Rival;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.EntityModel;
+import dev.converge.engine.fold.EventContext;
+import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.fold.Folded;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -147,9 +146,8 @@ public final class NaiveFold<S, E> {
       Stream<CountedRequest> firings =
           requests.entrySet().stream()
               .filter(it -> MissedFirings.isFiring(it.getKey()))
-              .map(
-                  it ->
-                      new CountedRequest(it.getKey(), it.getValue().first(), it.getValue().time()));
+              .map(it ->
+                  new CountedRequest(it.getKey(), it.getValue().first(), it.getValue().time()));
       missedFirings.compute(
           first.dot(),
           (dot, none) ->
@@ -276,9 +274,8 @@ public final class NaiveFold<S, E> {
     return conflict
         .among()
         .newerThan(conflict.event())
-        .map(
-            newer ->
-                Decision.<E>discard("resolution: superseded by the newer write " + newer.dot()))
+        .map(newer ->
+            Decision.<E>discard("resolution: superseded by the newer write " + newer.dot()))
         .orElse(onResolution);
   }
 

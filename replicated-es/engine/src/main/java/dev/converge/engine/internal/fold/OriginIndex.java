@@ -172,11 +172,10 @@ final class OriginIndex<S, E> {
   /** Returns the first event of each firing of a timer that counts. */
   Stream<CountedRequest> firings() {
     return firings.stream()
-        .flatMap(
-            request -> {
-              Execution last = lastExecution(request);
-              return last == null ? Stream.empty() : Stream.of(last.first);
-            });
+        .flatMap(request -> {
+          Execution last = lastExecution(request);
+          return last == null ? Stream.empty() : Stream.of(last.first);
+        });
   }
 
   /** Works like {@link #add} for a present entry that has now lost, or no longer has. */

@@ -1,12 +1,11 @@
 package dev.converge.engine.internal.fold;
 
+import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.RepeatedEvent;
-
-import dev.converge.engine.event.ReplicatedEvent;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,7 +1,5 @@
 package dev.converge.engine.internal.fold;
 
-import dev.converge.engine.fold.RepeatedEvent;
-
 import static dev.converge.crdt.internal.Backports.listOf;
 
 import dev.converge.crdt.clock.CausalContext;
@@ -9,6 +7,7 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.RepeatedEvent;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;

@@ -1,8 +1,5 @@
 package dev.converge.engine.internal.fold;
 
-import dev.converge.engine.fold.Folded;
-import dev.converge.engine.fold.Judged;
-
 import static dev.converge.crdt.internal.Backports.listOf;
 
 import dev.converge.crdt.clock.Dot;
@@ -10,6 +7,8 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Escalation;
 import dev.converge.engine.conflict.Resolution;
+import dev.converge.engine.fold.Folded;
+import dev.converge.engine.fold.Judged;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

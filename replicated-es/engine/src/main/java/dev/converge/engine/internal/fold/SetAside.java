@@ -1,13 +1,12 @@
 package dev.converge.engine.internal.fold;
 
-import dev.converge.engine.fold.EntityModel;
-import dev.converge.engine.fold.FoldException;
-
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Escalation;
 import dev.converge.engine.conflict.Resolution;
 import dev.converge.engine.event.EventFields.Ruling;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.EntityModel;
+import dev.converge.engine.fold.FoldException;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;

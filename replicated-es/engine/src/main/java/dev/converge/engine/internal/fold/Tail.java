@@ -1,7 +1,6 @@
 package dev.converge.engine.internal.fold;
 
 import dev.converge.engine.fold.FoldException;
-
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;

@@ -3,8 +3,8 @@
  * same total order, so they converge even if the event handler is not commutative.
  *
  * <p>{@link dev.converge.engine.internal.fold.NaiveFold} is the specification. {@link
- * dev.converge.engine.internal.fold.IndexedFold} computes the same results incrementally, and replaces
- * events that are no longer needed with a snapshot ({@link
+ * dev.converge.engine.internal.fold.IndexedFold} computes the same results incrementally, and
+ * replaces events that are no longer needed with a snapshot ({@link
  * dev.converge.engine.internal.fold.FoldCheckpoint}).
  */
 @NullMarked

@@ -216,12 +216,11 @@ public final class FinalFrontier {
   /** Returns the members that hold the frontier back, sorted, for diagnosing a stall. */
   public List<ReplicaId> heldBackBy() {
     List<ReplicaId> replicas = new ArrayList<>();
-    members.forEach(
-        (replica, member) -> {
-          if (!member.isRetired() && member.counted.time().compareTo(time) <= 0) {
-            replicas.add(replica);
-          }
-        });
+    members.forEach((replica, member) -> {
+      if (!member.isRetired() && member.counted.time().compareTo(time) <= 0) {
+        replicas.add(replica);
+      }
+    });
     return replicas;
   }
 

@@ -101,13 +101,12 @@ public record Lineage(
     }
     Map<ReplicaId, Long> implied = implied(shortened, shortened);
     List<Dot> kept = shortened.lastDots();
-    kept.removeIf(
-        it -> {
-          Tail tail = tails.get(it.replica());
-          return tail != null
-              && it.sequence() <= tail.end
-              && (shortened.contains(tail.recoveredAt) || isIn(implied, tail.recoveredAt));
-        });
+    kept.removeIf(it -> {
+      Tail tail = tails.get(it.replica());
+      return tail != null
+          && it.sequence() <= tail.end
+          && (shortened.contains(tail.recoveredAt) || isIn(implied, tail.recoveredAt));
+    });
     return VersionVector.ofLastDots(kept);
   }
 

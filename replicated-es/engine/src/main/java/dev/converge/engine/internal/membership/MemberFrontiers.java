@@ -266,12 +266,11 @@ public final class MemberFrontiers {
     stables.confirmed(self, held);
     roster
         .cutOffs()
-        .forEach(
-            (replica, cutOff) -> {
-              if (!countsForStability(replica) && held.get(replica) >= cutOff) {
-                stables.retire(replica);
-              }
-            });
+        .forEach((replica, cutOff) -> {
+          if (!countsForStability(replica) && held.get(replica) >= cutOff) {
+            stables.retire(replica);
+          }
+        });
   }
 
   /** An epoch that this node has not begun yet may have recalled a released member. */

@@ -68,13 +68,12 @@ final class MembershipTurn {
   }
 
   private void stored(VersionVector more) {
-    more.forEach(
-        (origin, lsn) -> {
-          if (before.isActive() && lsn > held.get(origin) && !before.mayStore(origin, lsn)) {
-            throw new IllegalArgumentException(
-                "entry " + lsn + " of " + origin + " was stored, but its log is closed at " + held);
-          }
-        });
+    more.forEach((origin, lsn) -> {
+      if (before.isActive() && lsn > held.get(origin) && !before.mayStore(origin, lsn)) {
+        throw new IllegalArgumentException(
+            "entry " + lsn + " of " + origin + " was stored, but its log is closed at " + held);
+      }
+    });
     held = held.merge(more);
   }
 

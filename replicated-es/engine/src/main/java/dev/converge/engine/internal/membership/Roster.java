@@ -43,12 +43,11 @@ public final class Roster {
     Map<ReplicaId, Long> ends = new TreeMap<>();
     state
         .logs()
-        .forEach(
-            (replica, log) -> {
-              if (log.cutOff() != null) {
-                ends.put(replica, log.cutOff());
-              }
-            });
+        .forEach((replica, log) -> {
+          if (log.cutOff() != null) {
+            ends.put(replica, log.cutOff());
+          }
+        });
     this.cutOffs = Collections.unmodifiableMap(ends);
     this.suspended =
         Sets.of(set.members().stream().filter(ends::containsKey).collect(Collectors.toList()));
@@ -159,22 +158,20 @@ public final class Roster {
   /** Returns the members that were admitted, also again, after an epoch. */
   List<ReplicaId> admittedAfter(long epoch) {
     return set.members().stream()
-        .filter(
-            member -> {
-              EpochChange admission = seat(member).admission();
-              return admission != null && admission.epoch() > epoch;
-            })
+        .filter(member -> {
+          EpochChange admission = seat(member).admission();
+          return admission != null && admission.epoch() > epoch;
+        })
         .collect(Collectors.toList());
   }
 
   /** Returns the logs that were suspended or retired after an earlier roster. */
   public List<ReplicaId> closedSince(Roster earlier) {
     return cutOffs.keySet().stream()
-        .filter(
-            log ->
-                !earlier.cutOffs.containsKey(log)
-                    || reopenedIn(log) > earlier.set.epoch()
-                    || isRetired(log) != earlier.isRetired(log))
+        .filter(log ->
+            !earlier.cutOffs.containsKey(log)
+                || reopenedIn(log) > earlier.set.epoch()
+                || isRetired(log) != earlier.isRetired(log))
         .collect(Collectors.toList());
   }
 

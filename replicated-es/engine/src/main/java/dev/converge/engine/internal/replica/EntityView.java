@@ -6,8 +6,8 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.HistoryPage;
-import dev.converge.engine.internal.fold.IndexedFold;
 import dev.converge.engine.fold.Judged;
+import dev.converge.engine.internal.fold.IndexedFold;
 import java.util.List;
 import java.util.Optional;
 

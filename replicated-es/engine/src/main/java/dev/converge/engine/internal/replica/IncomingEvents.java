@@ -1,9 +1,9 @@
 package dev.converge.engine.internal.replica;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.internal.causal.CausalBuffer;
 import dev.converge.engine.internal.causal.Offered;
-import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.internal.fold.TailNeeded;
 import dev.converge.engine.internal.sync.AdmitResult;
 import dev.converge.engine.internal.sync.BatchApplier;

@@ -30,12 +30,11 @@ public record TimerItem<T extends Comparable<T>>(String timer, String key, T due
   public static <T extends Comparable<T>> List<TimerItem<T>> inOrder(
       String timer, Map<String, T> times) {
     List<TimerItem<T>> items = new ArrayList<>();
-    times.forEach(
-        (key, due) -> {
-          if (due != null) {
-            items.add(new TimerItem<>(timer, key, due));
-          }
-        });
+    times.forEach((key, due) -> {
+      if (due != null) {
+        items.add(new TimerItem<>(timer, key, due));
+      }
+    });
     items.sort(Comparator.<TimerItem<T>, T>comparing(TimerItem::due).thenComparing(TimerItem::key));
     return items;
   }

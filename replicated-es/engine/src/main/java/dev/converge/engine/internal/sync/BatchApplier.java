@@ -1,9 +1,9 @@
 package dev.converge.engine.internal.sync;
 
 import dev.converge.crdt.clock.Dot;
+import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.internal.causal.CausalBuffer;
 import dev.converge.engine.internal.causal.Offered;
-import dev.converge.engine.event.ReplicatedEvent;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -6,8 +6,8 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.internal.causal.DotRange;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.internal.causal.DotRange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -85,13 +85,12 @@ public final class EventLog<E> {
 
   /** Lets go of events. O(events held). */
   public void release(VersionVector upTo) {
-    byReplica.forEach(
-        (replica, events) -> {
-          long count = upTo.get(replica) - released.get(replica);
-          if (count > 0) {
-            events.subList(0, (int) Math.min(count, events.size())).clear();
-          }
-        });
+    byReplica.forEach((replica, events) -> {
+      long count = upTo.get(replica) - released.get(replica);
+      if (count > 0) {
+        events.subList(0, (int) Math.min(count, events.size())).clear();
+      }
+    });
     released = released.merge(upTo.meet(vector));
   }
 
@@ -189,12 +188,11 @@ public final class EventLog<E> {
 
   private List<DotRange> releasedBeyond(VersionVector theirs) {
     List<DotRange> ranges = new ArrayList<>();
-    released.forEach(
-        (replica, last) -> {
-          if (last > theirs.get(replica)) {
-            ranges.add(new DotRange(replica, theirs.get(replica) + 1, last));
-          }
-        });
+    released.forEach((replica, last) -> {
+      if (last > theirs.get(replica)) {
+        ranges.add(new DotRange(replica, theirs.get(replica) + 1, last));
+      }
+    });
     return ranges;
   }
 

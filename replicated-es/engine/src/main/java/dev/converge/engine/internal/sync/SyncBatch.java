@@ -1,8 +1,8 @@
 package dev.converge.engine.internal.sync;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.internal.causal.DotRange;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.internal.causal.DotRange;
 import java.util.List;
 
 /**

@@ -1,8 +1,5 @@
 package dev.converge.engine.testkit.internal;
 
-import dev.converge.engine.testkit.Author;
-import dev.converge.engine.testkit.EventGenerator;
-
 import static dev.converge.crdt.internal.Backports.listOf;
 
 import dev.converge.crdt.clock.CausalContext;
@@ -17,6 +14,8 @@ import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.internal.fold.FoldRules;
 import dev.converge.engine.internal.fold.NaiveFold;
+import dev.converge.engine.testkit.Author;
+import dev.converge.engine.testkit.EventGenerator;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -165,11 +164,10 @@ public final class RandomHistories {
     Map<ReplicaId, Long> vector = new HashMap<>();
     List<Dot> cloud = new ArrayList<>();
     seen.entries()
-        .forEach(
-            (replica, last) -> {
-              vector.put(replica, (long) random.nextInt((int) (last + 1)));
-              cloud.add(new Dot(replica, 1 + random.nextInt(last.intValue())));
-            });
+        .forEach((replica, last) -> {
+          vector.put(replica, (long) random.nextInt((int) (last + 1)));
+          cloud.add(new Dot(replica, 1 + random.nextInt(last.intValue())));
+        });
     return CausalContext.of(VersionVector.of(vector), cloud);
   }
 }

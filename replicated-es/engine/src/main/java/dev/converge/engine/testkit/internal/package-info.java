@@ -1,6 +1,4 @@
-/**
- * The random histories and the command handlers of the test kits.
- */
+/** The random histories and the command handlers of the test kits. */
 @NullMarked
 package dev.converge.engine.testkit.internal;
 

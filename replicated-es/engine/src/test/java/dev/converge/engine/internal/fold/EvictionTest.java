@@ -1,7 +1,5 @@
 package dev.converge.engine.internal.fold;
 
-import dev.converge.engine.fold.EntityModel;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.CausalContext;
@@ -13,6 +11,7 @@ import dev.converge.engine.conflict.CreatePolicy;
 import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.support.Models;
 import dev.converge.engine.support.Note;
 import dev.converge.engine.support.RandomHistory;

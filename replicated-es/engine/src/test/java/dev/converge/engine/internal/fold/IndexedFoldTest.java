@@ -1,10 +1,5 @@
 package dev.converge.engine.internal.fold;
 
-import dev.converge.engine.fold.EventContext;
-import dev.converge.engine.fold.FoldException;
-import dev.converge.engine.fold.Folded;
-import dev.converge.engine.fold.HistoryPage;
-
 import static dev.converge.engine.support.Events.event;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +10,10 @@ import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.EventContext;
+import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.fold.Folded;
+import dev.converge.engine.fold.HistoryPage;
 import dev.converge.engine.support.Models;
 import dev.converge.engine.support.Models.Model;
 import dev.converge.engine.support.Note;
@@ -172,12 +171,11 @@ class IndexedFoldTest {
   void aDotWithTwoContentsIsRefusedAndNothingIsChanged() {
     IndexedFold<List<String>, Note> fold =
         fold(Models.append(Resolvers.none()), List.of(event("node-1:1", 5, Note.on("a", "one"))));
-    assertThatThrownBy(
-            () ->
-                fold.insert(
-                    List.of(
-                        event("node-2:1", 1, Note.on("a", "innocent")),
-                        event("node-1:1", 5, Note.on("a", "two")))))
+    assertThatThrownBy(() ->
+            fold.insert(
+                List.of(
+                    event("node-2:1", 1, Note.on("a", "innocent")),
+                    event("node-1:1", 5, Note.on("a", "two")))))
         .hasMessageContaining("two events have the dot node-1:1");
     assertThat(fold.state()).containsExactly("one");
     fold.insert(List.of(event("node-1:1", 5, Note.on("a", "one"))));

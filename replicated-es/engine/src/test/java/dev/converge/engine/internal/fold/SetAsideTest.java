@@ -1,8 +1,5 @@
 package dev.converge.engine.internal.fold;
 
-import dev.converge.engine.fold.FoldException;
-import dev.converge.engine.fold.Judged;
-
 import static dev.converge.engine.support.Events.event;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,14 +13,16 @@ import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.EventFields.Ruling;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.fold.Judged;
 import dev.converge.engine.support.Events;
 import dev.converge.engine.support.Models;
 import dev.converge.engine.support.Models.Model;
 import dev.converge.engine.support.Note;
 import dev.converge.engine.testkit.EntityLaws;
 import dev.converge.engine.testkit.LawViolation;
-import dev.converge.engine.testkit.internal.RandomHistories;
 import dev.converge.engine.testkit.ReplicatedEntityTestKit;
+import dev.converge.engine.testkit.internal.RandomHistories;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -183,14 +182,13 @@ class SetAsideTest {
             SECOND,
             Models.pretendingToCommute(ACCOUNT),
             SECOND);
-    cases.forEach(
-        (model, last) -> {
-          List<ReplicatedEvent<Note>> events = List.of(DEPOSIT, FIRST, last);
-          IndexedFold<Long, Note> fold = new IndexedFold<>(model);
-          fold.insert(events);
-          assertThatThrownBy(fold::state).isInstanceOf(FoldException.class);
-          assertThatThrownBy(() -> NaiveFold.fold(model, events)).isInstanceOf(FoldException.class);
-        });
+    cases.forEach((model, last) -> {
+      List<ReplicatedEvent<Note>> events = List.of(DEPOSIT, FIRST, last);
+      IndexedFold<Long, Note> fold = new IndexedFold<>(model);
+      fold.insert(events);
+      assertThatThrownBy(fold::state).isInstanceOf(FoldException.class);
+      assertThatThrownBy(() -> NaiveFold.fold(model, events)).isInstanceOf(FoldException.class);
+    });
   }
 
   @Test
@@ -200,17 +198,16 @@ class SetAsideTest {
                 DEPOSIT,
                 event("node-2:1", 20, amount(1)),
                 event("node-1:2", 30, amount(-500), "node-1:1"))
-            .map(
-                it ->
-                    ReplicatedEvent.of(
-                        it.dot(),
-                        it.time(),
-                        it.context(),
-                        1,
-                        null,
-                        it.fields().linearizable(),
-                        it.payload(),
-                        new byte[0]))
+            .map(it ->
+                ReplicatedEvent.of(
+                    it.dot(),
+                    it.time(),
+                    it.context(),
+                    1,
+                    null,
+                    it.fields().linearizable(),
+                    it.payload(),
+                    new byte[0]))
             .toList();
     IndexedFold<Long, Note> fold = new IndexedFold<>(ACCOUNT);
     fold.insert(events);

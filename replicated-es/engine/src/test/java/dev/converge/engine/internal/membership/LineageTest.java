@@ -99,24 +99,20 @@ class LineageTest {
   @Test
   void omittingALogThatItsSuccessorDoesNotHoldToItsEndIsCaught() {
     assertThat(
-            inexact(
-                lineage ->
-                    rows -> {
-                      List<Dot> kept = rows.lastDots();
-                      kept.removeIf(
-                          log ->
-                              lineage.retired().contains(log.replica())
-                                  && rows.lastDots().stream()
-                                      .anyMatch(
-                                          it ->
-                                              lineage
-                                                      .starts()
-                                                      .getOrDefault(
-                                                          it.replica(), VersionVector.empty())
-                                                      .get(log.replica())
-                                                  > 0));
-                      return VersionVector.ofLastDots(kept);
-                    }))
+            inexact(lineage ->
+                rows -> {
+                  List<Dot> kept = rows.lastDots();
+                  kept.removeIf(log ->
+                      lineage.retired().contains(log.replica())
+                          && rows.lastDots().stream()
+                              .anyMatch(it ->
+                                  lineage
+                                          .starts()
+                                          .getOrDefault(it.replica(), VersionVector.empty())
+                                          .get(log.replica())
+                                      > 0));
+                  return VersionVector.ofLastDots(kept);
+                }))
         .isGreaterThan(50);
   }
 

@@ -41,14 +41,11 @@ final class Members {
     effects.computeIfAbsent(at, r -> new ArrayList<>()).addAll(step.effects());
     for (MembershipEffect effect : step.effects()) {
       if (effect instanceof MembershipEffect.Send send) {
-        network.add(
-            () -> {
-              if (!cutOff.contains(at)
-                  && !cutOff.contains(send.to())
-                  && nodes.containsKey(send.to())) {
-                step(send.to(), new MembershipInput.Came(at, send.message()));
-              }
-            });
+        network.add(() -> {
+          if (!cutOff.contains(at) && !cutOff.contains(send.to()) && nodes.containsKey(send.to())) {
+            step(send.to(), new MembershipInput.Came(at, send.message()));
+          }
+        });
       }
     }
     return step.effects();

@@ -1,8 +1,8 @@
 package dev.converge.engine.internal.replica;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.engine.internal.causal.CarelessBuffer;
 import dev.converge.engine.fold.EntityModel;
+import dev.converge.engine.internal.causal.CarelessBuffer;
 import dev.converge.engine.internal.fold.FoldCheckpoint;
 import dev.converge.engine.internal.fold.FoldOptions;
 import dev.converge.engine.internal.sync.SyncLimits;

@@ -14,18 +14,18 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
-import dev.converge.engine.internal.fold.FoldCheckpoint;
-import dev.converge.engine.internal.fold.FoldOptions;
-import dev.converge.engine.internal.fold.FoldRules;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.HistoryPage;
 import dev.converge.engine.fold.Judged;
+import dev.converge.engine.internal.fold.FoldCheckpoint;
+import dev.converge.engine.internal.fold.FoldOptions;
+import dev.converge.engine.internal.fold.FoldRules;
 import dev.converge.engine.internal.fold.NaiveFold;
 import dev.converge.engine.internal.fold.TailNeeded;
-import dev.converge.engine.support.Events;
-import dev.converge.engine.support.Note;
 import dev.converge.engine.internal.sync.AdmitResult;
 import dev.converge.engine.internal.sync.SyncLimits;
+import dev.converge.engine.support.Events;
+import dev.converge.engine.support.Note;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -247,9 +247,8 @@ final class ReleasingCluster<S> {
         Note note, CausalContext context, @Nullable OriginId origin, EventFields fields) {
       store(
           List.of(
-              withTail(
-                  () ->
-                      replica.mint(note, note.bytes(), clock.last(), 1, origin, fields, context))));
+              withTail(() ->
+                  replica.mint(note, note.bytes(), clock.last(), 1, origin, fields, context))));
     }
 
     /** Sends one of a device's writes, possibly again and long after it counted. */
@@ -290,9 +289,8 @@ final class ReleasingCluster<S> {
       VersionVector[] seen = {VersionVector.empty()};
       replica
           .vector()
-          .forEach(
-              (other, last) ->
-                  seen[0] = seen[0].with(other, Math.max(0, last - random.nextInt(6))));
+          .forEach((other, last) ->
+              seen[0] = seen[0].with(other, Math.max(0, last - random.nextInt(6))));
       return CausalContext.of(seen[0]);
     }
 
@@ -398,9 +396,8 @@ final class ReleasingCluster<S> {
         stable = stable.meet(node.replica.vector());
       }
       VersionVector[] floor = {VersionVector.empty()};
-      stable.forEach(
-          (other, last) ->
-              floor[0] = floor[0].with(other, Math.max(0, last - random.nextInt(lag + 1))));
+      stable.forEach((other, last) ->
+          floor[0] = floor[0].with(other, Math.max(0, last - random.nextInt(lag + 1))));
       replica.raiseFloor(floor[0]);
       ownFloor = ownFloor.merge(floor[0]);
     }
@@ -428,10 +425,8 @@ final class ReleasingCluster<S> {
         FoldCheckpoint<S, Note> oldest = stored.get(i);
         boolean serves =
             journal.stream()
-                .allMatch(
-                    e ->
-                        oldest.vector().contains(e.dot())
-                            || oldest.serves(e, VersionVector.empty()));
+                .allMatch(e ->
+                    oldest.vector().contains(e.dot()) || oldest.serves(e, VersionVector.empty()));
         if (frontier.floor().covers(oldest.dropped()) && serves) {
           counts.compactions++;
           stored.subList(0, i).clear();

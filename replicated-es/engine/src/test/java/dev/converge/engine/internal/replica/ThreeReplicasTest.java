@@ -7,16 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.engine.internal.causal.DotRange;
 import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.Folded;
+import dev.converge.engine.internal.causal.DotRange;
 import dev.converge.engine.internal.fold.FoldCheckpoint;
 import dev.converge.engine.internal.fold.FoldOptions;
-import dev.converge.engine.fold.Folded;
-import dev.converge.engine.support.Models;
-import dev.converge.engine.support.Note;
 import dev.converge.engine.internal.sync.AdmitResult;
 import dev.converge.engine.internal.sync.SyncLimits;
+import dev.converge.engine.support.Models;
+import dev.converge.engine.support.Note;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -100,11 +100,10 @@ class ThreeReplicasTest {
     push(a, three);
     push(b, three);
     assertThat(List.of(one, two, three))
-        .allSatisfy(
-            replica -> {
-              assertThat(replica.state()).containsExactly("c", "b", "a");
-              assertThat(replica.history(0, 10)).isEqualTo(one.history(0, 10));
-            });
+        .allSatisfy(replica -> {
+          assertThat(replica.state()).containsExactly("c", "b", "a");
+          assertThat(replica.history(0, 10)).isEqualTo(one.history(0, 10));
+        });
     assertThat(one.eventByDot(a.dot()).orElseThrow().concurrentWith())
         .containsExactly(b.dot(), c.dot());
     assertThat(one.eventByDot(a.dot()).orElseThrow().decision().why())
@@ -148,12 +147,11 @@ class ThreeReplicasTest {
     push(b, three);
     push(a, three);
     assertThat(List.of(one, two, three))
-        .allSatisfy(
-            replica -> {
-              assertThat(replica.eventByDot(a.dot()).orElseThrow().concurrentWith()).isEmpty();
-              assertThat(replica.eventByDot(b.dot()).orElseThrow().concurrentWith())
-                  .containsExactly(a.dot());
-              assertThat(replica.state()).containsExactly("a", "b");
-            });
+        .allSatisfy(replica -> {
+          assertThat(replica.eventByDot(a.dot()).orElseThrow().concurrentWith()).isEmpty();
+          assertThat(replica.eventByDot(b.dot()).orElseThrow().concurrentWith())
+              .containsExactly(a.dot());
+          assertThat(replica.state()).containsExactly("a", "b");
+        });
   }
 }

@@ -1,14 +1,13 @@
 package dev.converge.entity.internal.builtin;
 
+import dev.converge.engine.fold.Folded;
+import dev.converge.engine.fold.HistoryPage;
+import dev.converge.entity.internal.EntityLifetime;
+import dev.converge.entity.internal.EntityLifetime.Stage;
 import dev.converge.node.entity.Cart;
 import dev.converge.node.entity.CartEvent;
 import dev.converge.node.entity.PathEdit;
-
-import dev.converge.engine.fold.Folded;
-import dev.converge.engine.fold.HistoryPage;
 import dev.converge.pekko.CommandRefusedException;
-import dev.converge.entity.internal.EntityLifetime;
-import dev.converge.entity.internal.EntityLifetime.Stage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,20 +1,19 @@
 package dev.converge.entity.internal.builtin;
 
-import dev.converge.node.entity.HostedType;
-
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.entity.internal.BuiltInTypes;
+import dev.converge.entity.internal.value.BuiltInCode;
+import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
-import dev.converge.entity.internal.BuiltInTypes;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.entity.internal.value.BuiltInCode;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,5 @@
 package dev.converge.entity.internal.builtin;
 
-import dev.converge.node.entity.PathEdit;
-
 import static dev.converge.crdt.internal.Backports.listOf;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -23,15 +21,16 @@ import dev.converge.entity.internal.builtin.DocumentEvent.Written;
 import dev.converge.entity.internal.builtin.DocumentPolicy.OnCreateCreate;
 import dev.converge.entity.internal.builtin.DocumentPolicy.OnDeleteUpdate;
 import dev.converge.entity.internal.builtin.DocumentPolicy.Resolver;
+import dev.converge.entity.internal.types.BuiltInEntity;
+import dev.converge.entity.internal.types.ConfiguredEntity;
+import dev.converge.entity.internal.types.DiscardingEntity;
+import dev.converge.node.entity.PathEdit;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.RefusalCodes;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.entity.internal.types.BuiltInEntity;
-import dev.converge.entity.internal.types.ConfiguredEntity;
-import dev.converge.entity.internal.types.DiscardingEntity;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
@@ -378,14 +377,13 @@ public final class Document
   }
 
   private static void patch(Map<String, JsonNode> values, Map<String, JsonNode> fields) {
-    fields.forEach(
-        (name, value) -> {
-          if (value.isNull()) {
-            values.remove(name);
-          } else {
-            values.put(name, value);
-          }
-        });
+    fields.forEach((name, value) -> {
+      if (value.isNull()) {
+        values.remove(name);
+      } else {
+        values.put(name, value);
+      }
+    });
   }
 
   private Effect<DocumentEvent> replace(

@@ -1,11 +1,10 @@
 package dev.converge.entity.internal.builtin;
 
-import dev.converge.node.entity.PathEdit;
-
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.entity.PathEdit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,12 +45,10 @@ public sealed interface DocumentEvent {
     default List<PathEdit> edits() {
       List<PathEdit> edits = new ArrayList<>();
       fields()
-          .forEach(
-              (name, value) ->
-                  edits.add(
-                      PathEdit.assign(
-                          List.of(name),
-                          value.isNull() && this instanceof Patched ? null : value)));
+          .forEach((name, value) ->
+              edits.add(
+                  PathEdit.assign(
+                      List.of(name), value.isNull() && this instanceof Patched ? null : value)));
       return edits;
     }
   }

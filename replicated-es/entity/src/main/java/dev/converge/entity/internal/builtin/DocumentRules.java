@@ -1,7 +1,5 @@
 package dev.converge.entity.internal.builtin;
 
-import dev.converge.node.entity.PathEdit;
-
 import static dev.converge.crdt.internal.Backports.listOf;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -19,6 +17,7 @@ import dev.converge.entity.internal.builtin.DocumentEvent.Written;
 import dev.converge.entity.internal.builtin.DocumentPolicy.OnCreateCreate;
 import dev.converge.entity.internal.builtin.DocumentPolicy.OnDeleteUpdate;
 import dev.converge.entity.internal.builtin.DocumentPolicy.Resolver;
+import dev.converge.node.entity.PathEdit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -192,12 +191,11 @@ final class DocumentRules implements ConflictResolver<Document.State, DocumentEv
           .among()
           .ofKind(FIELD + field)
           .latest()
-          .ifPresent(
-              same ->
-                  overlaps.add(
-                      write instanceof Edited
-                          ? "'" + field + "' is edited on top of " + same.dot()
-                          : "the later value of '" + field + "' stands over " + same.dot()));
+          .ifPresent(same ->
+              overlaps.add(
+                  write instanceof Edited
+                      ? "'" + field + "' is edited on top of " + same.dot()
+                      : "the later value of '" + field + "' stands over " + same.dot()));
     }
     return "field-merge: "
         + (overlaps.isEmpty() ? "other fields than " + latest.dot() : String.join("; ", overlaps));

@@ -1,23 +1,22 @@
 package dev.converge.entity.internal.builtin;
 
-import dev.converge.node.entity.HostedType;
-import dev.converge.node.entity.PathEdit;
-import dev.converge.node.entity.SealedFields;
-
 import static dev.converge.crdt.internal.Backports.listOf;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.Dot;
+import dev.converge.entity.internal.BuiltInTypes;
+import dev.converge.entity.internal.DefaultLevels;
 import dev.converge.entity.internal.builtin.DocumentEvent.Dated;
 import dev.converge.entity.internal.builtin.DocumentEvent.Edited;
 import dev.converge.entity.internal.builtin.DocumentPolicy.Resolver;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.entity.PathEdit;
+import dev.converge.node.entity.SealedFields;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
-import dev.converge.entity.internal.BuiltInTypes;
-import dev.converge.entity.internal.DefaultLevels;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EventCodec;
 import java.util.List;

@@ -1,11 +1,10 @@
 package dev.converge.entity.internal.builtin;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.entity.Cart;
 import dev.converge.node.entity.CartType;
 import dev.converge.node.entity.HostedType;
-
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.json.Json;
 import java.util.Collection;
 import java.util.function.Function;

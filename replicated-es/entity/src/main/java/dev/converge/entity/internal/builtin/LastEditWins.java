@@ -1,7 +1,5 @@
 package dev.converge.entity.internal.builtin;
 
-import dev.converge.node.entity.PathEdit;
-
 import static dev.converge.crdt.internal.Backports.listOf;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,6 +10,7 @@ import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.entity.internal.builtin.DocumentEvent.Dated;
 import dev.converge.entity.internal.builtin.DocumentEvent.Edited;
 import dev.converge.entity.internal.builtin.DocumentEvent.Update;
+import dev.converge.node.entity.PathEdit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,11 @@
 package dev.converge.entity.internal.builtin;
 
-import dev.converge.node.entity.PathEdit;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.node.entity.PathEdit;
 import dev.converge.node.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;

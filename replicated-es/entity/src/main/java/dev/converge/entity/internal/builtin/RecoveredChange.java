@@ -1,7 +1,5 @@
 package dev.converge.entity.internal.builtin;
 
-import dev.converge.node.entity.PathEdit;
-
 import dev.converge.engine.conflict.Conflict;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Rival;
@@ -11,6 +9,7 @@ import dev.converge.entity.internal.builtin.DocumentEvent.Edited;
 import dev.converge.entity.internal.builtin.DocumentEvent.Replaced;
 import dev.converge.entity.internal.builtin.DocumentEvent.Update;
 import dev.converge.entity.internal.builtin.DocumentEvent.Written;
+import dev.converge.node.entity.PathEdit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -89,12 +88,11 @@ public final class RecoveredChange {
       conflict
           .state()
           .fields()
-          .forEach(
-              (name, field) -> {
-                if (!replaced.fields().containsKey(name) && event.context().contains(field.dot())) {
-                  edits.add(PathEdit.assign(List.of(name), null));
-                }
-              });
+          .forEach((name, field) -> {
+            if (!replaced.fields().containsKey(name) && event.context().contains(field.dot())) {
+              edits.add(PathEdit.assign(List.of(name), null));
+            }
+          });
     }
     return edits;
   }
@@ -102,12 +100,11 @@ public final class RecoveredChange {
   /** Returns whether nothing would remain of an edit if the newer update were applied after it. */
   private static boolean replaces(Update newer, PathEdit edit) {
     return newer.edits().stream()
-        .anyMatch(
-            theirs ->
-                LastEditWins.collide(theirs, edit)
-                    && (theirs.assigns()
-                        ? theirs.path().size() <= edit.path().size()
-                        : !edit.assigns()));
+        .anyMatch(theirs ->
+            LastEditWins.collide(theirs, edit)
+                && (theirs.assigns()
+                    ? theirs.path().size() <= edit.path().size()
+                    : !edit.assigns()));
   }
 
   /** Applies the newer increments and nested edits to an assigned value, which would erase them. */

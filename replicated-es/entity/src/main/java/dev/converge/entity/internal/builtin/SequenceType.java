@@ -1,16 +1,15 @@
 package dev.converge.entity.internal.builtin;
 
-import dev.converge.node.entity.HostedType;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.algebra.Crdt;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.entity.internal.BuiltInTypes;
+import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
-import dev.converge.entity.internal.BuiltInTypes;
 import dev.converge.pekko.EntityType;
 import java.util.List;
 import java.util.Map;

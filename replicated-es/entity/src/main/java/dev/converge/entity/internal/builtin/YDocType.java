@@ -1,17 +1,16 @@
 package dev.converge.entity.internal.builtin;
 
-import dev.converge.node.entity.HostedType;
-
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.persistent.PersistentMap;
+import dev.converge.entity.internal.BuiltInTypes;
+import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
-import dev.converge.entity.internal.BuiltInTypes;
 import dev.converge.pekko.EntityType;
 import java.math.BigInteger;
 import java.util.HashMap;
@@ -101,16 +100,15 @@ public final class YDocType implements HostedType<YDocType.Add, YDocType.Add, YD
     ObjectNode replaces = json.putObject("replaces");
     Map<String, Chunk> sorted = new TreeMap<>();
     state.chunks().forEach(sorted::put);
-    sorted.forEach(
-        (id, chunk) -> {
-          ArrayNode pieces = chunks.putArray(id);
-          for (int piece = 0; piece < chunk.pieces(); piece++) {
-            pieces.add(chunk.present().get(piece));
-          }
-          if (!chunk.replaces().isEmpty()) {
-            new TreeSet<>(chunk.replaces()).forEach(replaces.putArray(id)::add);
-          }
-        });
+    sorted.forEach((id, chunk) -> {
+      ArrayNode pieces = chunks.putArray(id);
+      for (int piece = 0; piece < chunk.pieces(); piece++) {
+        pieces.add(chunk.present().get(piece));
+      }
+      if (!chunk.replaces().isEmpty()) {
+        new TreeSet<>(chunk.replaces()).forEach(replaces.putArray(id)::add);
+      }
+    });
     return json;
   }
 

@@ -1,6 +1,4 @@
-/**
- * The built-in entity types: documents, counters, values, sequences and rich text.
- */
+/** The built-in entity types: documents, counters, values, sequences and rich text. */
 @NullMarked
 package dev.converge.entity.internal.builtin;
 

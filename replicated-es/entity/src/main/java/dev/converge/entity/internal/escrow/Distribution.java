@@ -1,11 +1,10 @@
 package dev.converge.entity.internal.escrow;
 
-import dev.converge.escrow.EscrowState;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.escrow.EscrowCommand.Distribute;
 import dev.converge.escrow.EscrowEvent.Distributed;
+import dev.converge.escrow.EscrowState;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

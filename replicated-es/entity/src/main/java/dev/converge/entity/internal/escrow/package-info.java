@@ -1,6 +1,4 @@
-/**
- * The pure rules that distribute an escrow's units among replicas.
- */
+/** The pure rules that distribute an escrow's units among replicas. */
 @NullMarked
 package dev.converge.entity.internal.escrow;
 

@@ -1,10 +1,9 @@
 package dev.converge.entity.internal.json;
 
-import dev.converge.node.json.Json;
-
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import dev.converge.entity.internal.json.LazyJson.Parts;
+import dev.converge.node.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,16 +32,15 @@ final class JsonPieces implements Iterator<byte[]> {
   JsonPieces(LazyJson json, boolean isNumbersAsText) {
     this.isNumbersAsText = isNumbersAsText;
     boolean[] isBegun = {false};
-    open.push(
-        () -> {
-          if (isBegun[0]) {
-            to.flush();
-            return false;
-          }
-          isBegun[0] = true;
-          write(json);
-          return true;
-        });
+    open.push(() -> {
+      if (isBegun[0]) {
+        to.flush();
+        return false;
+      }
+      isBegun[0] = true;
+      write(json);
+      return true;
+    });
   }
 
   @Override
@@ -87,37 +85,35 @@ final class JsonPieces implements Iterator<byte[]> {
     } else {
       to.writeStartArray();
     }
-    open.push(
-        () -> {
-          if (each.hasNext()) {
-            Parts.Part part = each.next();
-            if (part.name() != null) {
-              to.writeFieldName(part.name());
-            }
-            write(part.value());
-            return true;
-          }
-          if (parts.isObject()) {
-            to.writeEndObject();
-          } else {
-            to.writeEndArray();
-          }
-          return false;
-        });
+    open.push(() -> {
+      if (each.hasNext()) {
+        Parts.Part part = each.next();
+        if (part.name() != null) {
+          to.writeFieldName(part.name());
+        }
+        write(part.value());
+        return true;
+      }
+      if (parts.isObject()) {
+        to.writeEndObject();
+      } else {
+        to.writeEndArray();
+      }
+      return false;
+    });
   }
 
   private void begin(LazyJson.Text text) throws IOException {
     Iterator<Supplier<String>> parts = text.parts();
     to.writeRawValue("\"");
-    open.push(
-        () -> {
-          if (parts.hasNext()) {
-            char[] quoted = JsonStringEncoder.getInstance().quoteAsString(parts.next().get());
-            to.writeRaw(quoted, 0, quoted.length);
-            return true;
-          }
-          to.writeRaw('"');
-          return false;
-        });
+    open.push(() -> {
+      if (parts.hasNext()) {
+        char[] quoted = JsonStringEncoder.getInstance().quoteAsString(parts.next().get());
+        to.writeRaw(quoted, 0, quoted.length);
+        return true;
+      }
+      to.writeRaw('"');
+      return false;
+    });
   }
 }

@@ -1,10 +1,9 @@
 package dev.converge.entity.internal.json;
 
-import dev.converge.node.json.Json;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.node.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;

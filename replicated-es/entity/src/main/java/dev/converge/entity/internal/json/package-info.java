@@ -1,6 +1,4 @@
-/**
- * Reads and writes JSON lazily and in pieces, and describes the fields of commands.
- */
+/** Reads and writes JSON lazily and in pieces, and describes the fields of commands. */
 @NullMarked
 package dev.converge.entity.internal.json;
 

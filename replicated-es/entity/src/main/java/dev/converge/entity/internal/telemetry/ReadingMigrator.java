@@ -1,13 +1,12 @@
 package dev.converge.entity.internal.telemetry;
 
-import dev.converge.telemetry.Reading;
-import dev.converge.telemetry.ReadingSchemas;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.engine.internal.fold.UserCode;
 import dev.converge.node.json.Json;
+import dev.converge.telemetry.Reading;
+import dev.converge.telemetry.ReadingSchemas;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;

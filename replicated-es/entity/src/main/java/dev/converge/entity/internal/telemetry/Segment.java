@@ -1,12 +1,11 @@
 package dev.converge.entity.internal.telemetry;
 
-import dev.converge.telemetry.Reading;
-import dev.converge.telemetry.TelemetryType;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.internal.Sha256;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
+import dev.converge.telemetry.Reading;
+import dev.converge.telemetry.TelemetryType;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

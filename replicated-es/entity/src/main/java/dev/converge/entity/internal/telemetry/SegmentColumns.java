@@ -1,11 +1,10 @@
 package dev.converge.entity.internal.telemetry;
 
-import dev.converge.telemetry.Reading;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.json.Json;
+import dev.converge.telemetry.Reading;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,4 @@
-/**
- * The segments in which readings are stored, and their migration.
- */
+/** The segments in which readings are stored, and their migration. */
 @NullMarked
 package dev.converge.entity.internal.telemetry;
 

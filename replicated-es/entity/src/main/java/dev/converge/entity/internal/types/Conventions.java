@@ -172,18 +172,16 @@ final class Conventions {
    */
   ObjectMapper ignoringComputed(ObjectMapper plain, boolean writesComputed) {
     ObjectMapper mapper = computed.isEmpty() ? plain : plain.copy();
-    computed.forEach(
-        (type, getters) -> {
-          Set<String> names = new HashSet<>();
-          getters.stream()
-              .filter(it -> !writesComputed || !it.getPrimaryType().isContainerType())
-              .forEach(it -> names.add(it.getName()));
-          JsonIgnoreProperties.Value ignored =
-              JsonIgnoreProperties.Value.forIgnoredProperties(names);
-          mapper
-              .configOverride(type)
-              .setIgnorals(writesComputed ? ignored.withAllowGetters() : ignored);
-        });
+    computed.forEach((type, getters) -> {
+      Set<String> names = new HashSet<>();
+      getters.stream()
+          .filter(it -> !writesComputed || !it.getPrimaryType().isContainerType())
+          .forEach(it -> names.add(it.getName()));
+      JsonIgnoreProperties.Value ignored = JsonIgnoreProperties.Value.forIgnoredProperties(names);
+      mapper
+          .configOverride(type)
+          .setIgnorals(writesComputed ? ignored.withAllowGetters() : ignored);
+    });
     return mapper;
   }
 }

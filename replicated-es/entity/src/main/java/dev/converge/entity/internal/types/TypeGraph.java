@@ -132,9 +132,8 @@ public final class TypeGraph {
     TypeGraph graph =
         new TypeGraph(base, root, use, settings, new FoundModules(listOf(more.stream())));
     graph.languages.remove(Language.JAVA);
-    graph.languages.forEach(
-        (language, user) ->
-            FoundModules.find(language.moduleClass, user.getClassLoader()).ifPresent(more::add));
+    graph.languages.forEach((language, user) ->
+        FoundModules.find(language.moduleClass, user.getClassLoader()).ifPresent(more::add));
     return graph.languages.isEmpty()
         ? graph
         : new TypeGraph(base, root, use, settings, new FoundModules(more));
@@ -305,16 +304,15 @@ public final class TypeGraph {
 
   private Map<JavaType, Obstacle> ask() {
     Map<JavaType, Obstacle> all = new LinkedHashMap<>();
-    classes.forEach(
-        (type, isDeclared) -> {
-          Obstacle obstacle =
-              isDeclared || !onlyWritten.contains(type)
-                  ? Obstacles.of(mapper(), type, moduleAdvice())
-                  : null;
-          if (obstacle != null) {
-            all.put(type, obstacle);
-          }
-        });
+    classes.forEach((type, isDeclared) -> {
+      Obstacle obstacle =
+          isDeclared || !onlyWritten.contains(type)
+              ? Obstacles.of(mapper(), type, moduleAdvice())
+              : null;
+      if (obstacle != null) {
+        all.put(type, obstacle);
+      }
+    });
     return all;
   }
 
@@ -329,20 +327,18 @@ public final class TypeGraph {
   public boolean isUnreadable(boolean needsParts) {
     Set<JavaType> rejected = obstacles.get().keySet();
     return kinds().stream()
-        .allMatch(
-            kind ->
-                rejected.contains(kind)
-                    || (needsParts
-                        && mapper()
-                            .getDeserializationConfig()
-                            .introspect(kind)
-                            .findProperties()
-                            .stream()
-                            .anyMatch(
-                                it ->
-                                    it.couldDeserialize()
-                                        && !hasOwnForm(it.getPrimaryMember())
-                                        && rejected.contains(it.getPrimaryType()))));
+        .allMatch(kind ->
+            rejected.contains(kind)
+                || (needsParts
+                    && mapper()
+                        .getDeserializationConfig()
+                        .introspect(kind)
+                        .findProperties()
+                        .stream()
+                        .anyMatch(it ->
+                            it.couldDeserialize()
+                                && !hasOwnForm(it.getPrimaryMember())
+                                && rejected.contains(it.getPrimaryType()))));
   }
 
   /** Returns what to change so that the root can be read, as the end of a message; or nothing. */
@@ -393,10 +389,8 @@ public final class TypeGraph {
    */
   public TypeGraph requireReadable(String what) {
     if (obstacles.get().entrySet().stream()
-        .anyMatch(
-            it ->
-                Objects.equals(classes.get(it.getKey()), true)
-                    && !it.getValue().isOfDefinition())) {
+        .anyMatch(it ->
+            Objects.equals(classes.get(it.getKey()), true) && !it.getValue().isOfDefinition())) {
       throw new IllegalArgumentException(what + " cannot be read" + advice());
     }
     return requireAllowed(what);

@@ -108,12 +108,11 @@ final class Constants {
       // Reflection boxes primitive fields anew each time.
       return now.length == first.length
           && constant.data.stream()
-              .allMatch(
-                  i ->
-                      now[i] == first[i]
-                          || (now[i] instanceof Comparable
-                              && Immutability.isProved(now[i])
-                              && now[i].equals(first[i])));
+              .allMatch(i ->
+                  now[i] == first[i]
+                      || (now[i] instanceof Comparable
+                          && Immutability.isProved(now[i])
+                          && now[i].equals(first[i])));
     } catch (RuntimeException isBeingModified) {
       return false;
     }

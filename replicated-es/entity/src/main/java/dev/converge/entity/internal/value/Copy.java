@@ -66,11 +66,10 @@ final class Copy<T> {
     while (true) {
       Copy<T> copy = new Copy<>(value, live, sharesConstants);
       // Only now is it known which views show a collection that a handler can modify.
-      copy.frozen.removeIf(
-          view -> {
-            Object backing = SerialForm.backing(view);
-            return backing != null && copy.copies.getOrDefault(backing, backing) == backing;
-          });
+      copy.frozen.removeIf(view -> {
+        Object backing = SerialForm.backing(view);
+        return backing != null && copy.copies.getOrDefault(backing, backing) == backing;
+      });
       if (!live.addAll(copy.frozen)) {
         return copy;
       }

@@ -45,10 +45,9 @@ final class DecodedCollections {
     return one.getClass() == decoded.getClass()
         ? sameOrder(Libraries.order(one), Libraries.order(decoded))
         : Stream.of(FAMILIES)
-            .anyMatch(
-                it ->
-                    it.matcher(one.getClass().getName()).matches()
-                        && it.matcher(decoded.getClass().getName()).matches());
+            .anyMatch(it ->
+                it.matcher(one.getClass().getName()).matches()
+                    && it.matcher(decoded.getClass().getName()).matches());
   }
 
   /** Returns whether a module has sorted an event's collection in another way. */
@@ -193,11 +192,10 @@ final class DecodedCollections {
         Set<Object> after = Parts.reachable(Shape.read(view, decoded), decoded, it -> false);
         if (before.stream().anyMatch(it -> SerialForm.backing(it) == null)
             || fields.stream()
-                .anyMatch(
-                    it ->
-                        before.contains(Shape.read(it, one))
-                            && it != view
-                            && !after.contains(Shape.read(it, decoded)))) {
+                .anyMatch(it ->
+                    before.contains(Shape.read(it, one))
+                        && it != view
+                        && !after.contains(Shape.read(it, decoded)))) {
           return view;
         }
       }

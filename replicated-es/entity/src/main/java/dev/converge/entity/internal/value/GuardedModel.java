@@ -1,9 +1,9 @@
 package dev.converge.entity.internal.value;
 
 import dev.converge.engine.conflict.ConflictResolver;
-import dev.converge.engine.internal.fold.CopyingModel;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.engine.internal.fold.CopyingModel;
 import dev.converge.engine.internal.fold.Lineage;
 import dev.converge.engine.internal.fold.UserCode;
 import java.lang.ref.SoftReference;

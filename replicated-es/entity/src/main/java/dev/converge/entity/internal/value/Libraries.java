@@ -115,9 +115,8 @@ public final class Libraries {
             List.of(target.getClass(), name),
             key ->
                 Stream.of(target.getClass().getMethods())
-                    .filter(
-                        it ->
-                            it.getName().equals(name) && it.getParameterCount() == arguments.length)
+                    .filter(it ->
+                        it.getName().equals(name) && it.getParameterCount() == arguments.length)
                     .findAny());
     try {
       if (!method.isPresent()) {

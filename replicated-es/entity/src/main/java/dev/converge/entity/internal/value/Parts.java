@@ -61,11 +61,10 @@ final class Parts {
     List<@Nullable Object> parts = new ArrayList<>();
     shape.fields.forEach(field -> parts.add(Shape.read(field, value)));
     if (shape.kind == Shape.Kind.CONTAINER && value instanceof Map<?, ?> map) {
-      map.forEach(
-          (key, element) -> {
-            parts.add(key);
-            parts.add(element);
-          });
+      map.forEach((key, element) -> {
+        parts.add(key);
+        parts.add(element);
+      });
     } else if (shape.kind == Shape.Kind.CONTAINER) {
       parts.addAll(Objects.requireNonNull(Shape.contents(value)));
     }

@@ -1,11 +1,5 @@
 package dev.converge.entity.internal.builtin;
 
-import dev.converge.node.entity.Cart;
-import dev.converge.node.entity.CartEvent;
-import dev.converge.node.entity.CartType;
-import dev.converge.node.entity.PathEdit;
-import dev.converge.node.entity.Rig;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,6 +13,11 @@ import dev.converge.entity.internal.builtin.Document.Command;
 import dev.converge.entity.internal.builtin.DocumentPolicy.OnCreateCreate;
 import dev.converge.entity.internal.builtin.DocumentPolicy.OnDeleteUpdate;
 import dev.converge.entity.internal.builtin.DocumentPolicy.Resolver;
+import dev.converge.node.entity.Cart;
+import dev.converge.node.entity.CartEvent;
+import dev.converge.node.entity.CartType;
+import dev.converge.node.entity.PathEdit;
+import dev.converge.node.entity.Rig;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EventCodec;
@@ -82,58 +81,51 @@ class BuiltInLifetimesTest {
 
   @Test
   void aWriteThatTheExpiryHadNotSeenKeepsTheWholeDocument() {
-    inEveryCase(
-        (policy, time) ->
-            assertThat(
-                    race(policy, List.of(), time, new Command.Expire(), patch("b", text("new")))
-                        .values())
-                .as("%s at %d", policy, time)
-                .isEqualTo(BOTH));
+    inEveryCase((policy, time) ->
+        assertThat(
+                race(policy, List.of(), time, new Command.Expire(), patch("b", text("new")))
+                    .values())
+            .as("%s at %d", policy, time)
+            .isEqualTo(BOTH));
   }
 
   @Test
   void anExpiryBesideADeletionOrAnotherExpiryLeavesADeletedDocument() {
-    inEveryCase(
-        (policy, time) -> {
-          for (Command other : List.of(new Command.Delete(), new Command.Expire())) {
-            Document.State state = race(policy, List.of(), time, new Command.Expire(), other);
-            assertThat(state.status()).isEqualTo(Document.Status.DELETED);
-            assertThat(state.fields()).containsOnlyKeys("a");
-          }
-        });
+    inEveryCase((policy, time) -> {
+      for (Command other : List.of(new Command.Delete(), new Command.Expire())) {
+        Document.State state = race(policy, List.of(), time, new Command.Expire(), other);
+        assertThat(state.status()).isEqualTo(Document.Status.DELETED);
+        assertThat(state.fields()).containsOnlyKeys("a");
+      }
+    });
   }
 
   @Test
   void aRestoreThatThePurgeHadNotSeenKeepsTheWholeDocument() {
-    inEveryCase(
-        (policy, time) -> {
-          List<Command> expired = List.of(new Command.Expire());
-          Command purge = new Command.Purge();
-          Command restore = new Command.Restore();
-          assertThat(race(policy, expired, time, purge, restore, patch("b", text("new"))).values())
-              .as("%s at %d", policy, time)
-              .isEqualTo(BOTH);
-          assertThat(race(policy, expired, time, purge, restore, new Command.Delete()).fields())
-              .as("the fields behind a later deletion")
-              .containsOnlyKeys("a");
-        });
+    inEveryCase((policy, time) -> {
+      List<Command> expired = List.of(new Command.Expire());
+      Command purge = new Command.Purge();
+      Command restore = new Command.Restore();
+      assertThat(race(policy, expired, time, purge, restore, patch("b", text("new"))).values())
+          .as("%s at %d", policy, time)
+          .isEqualTo(BOTH);
+      assertThat(race(policy, expired, time, purge, restore, new Command.Delete()).fields())
+          .as("the fields behind a later deletion")
+          .containsOnlyKeys("a");
+    });
   }
 
   @Test
   void aPurgedDocumentCannotBeRestoredButCreatedAgain() {
-    inEveryCase(
-        (policy, time) -> {
-          List<Command> deleted = List.of(new Command.Delete());
-          Document.State purged =
-              race(policy, deleted, time, new Command.Purge(), new Command.Purge());
-          assertThat(purged.isPurged()).isTrue();
-          assertThat(new Document(policy).onCommand(purged, new Command.Restore()))
-              .isInstanceOf(Effect.Refuse.class);
-          assertThat(
-                  race(policy, deleted, time, new Command.Purge(), patch("b", text("new")))
-                      .values())
-              .containsOnlyKeys("b");
-        });
+    inEveryCase((policy, time) -> {
+      List<Command> deleted = List.of(new Command.Delete());
+      Document.State purged = race(policy, deleted, time, new Command.Purge(), new Command.Purge());
+      assertThat(purged.isPurged()).isTrue();
+      assertThat(new Document(policy).onCommand(purged, new Command.Restore()))
+          .isInstanceOf(Effect.Refuse.class);
+      assertThat(race(policy, deleted, time, new Command.Purge(), patch("b", text("new"))).values())
+          .containsOnlyKeys("b");
+    });
   }
 
   @Test

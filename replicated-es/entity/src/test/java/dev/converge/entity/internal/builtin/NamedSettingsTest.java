@@ -1,7 +1,5 @@
 package dev.converge.entity.internal.builtin;
 
-import dev.converge.node.entity.PathEdit;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,15 +8,16 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.Folded;
 import dev.converge.engine.internal.fold.FoldOptions;
 import dev.converge.engine.internal.fold.FoldRules;
-import dev.converge.engine.fold.Folded;
 import dev.converge.engine.internal.replica.EntityReplica;
 import dev.converge.engine.internal.sync.SyncLimits;
 import dev.converge.entity.internal.builtin.Document.Command;
 import dev.converge.entity.internal.builtin.DocumentPolicy.OnCreateCreate;
 import dev.converge.entity.internal.builtin.DocumentPolicy.OnDeleteUpdate;
 import dev.converge.entity.internal.builtin.DocumentPolicy.Resolver;
+import dev.converge.node.entity.PathEdit;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EventCodec;
 import java.util.ArrayList;

@@ -1,14 +1,5 @@
 package dev.converge.entity.internal.builtin;
 
-import dev.converge.node.entity.Cart;
-import dev.converge.node.entity.CartEvent;
-import dev.converge.node.entity.CartType;
-import dev.converge.node.entity.ClaimType;
-import dev.converge.node.entity.HostedType;
-import dev.converge.node.entity.LeaseType;
-import dev.converge.node.entity.PathEdit;
-import dev.converge.node.entity.Rig;
-
 import static dev.converge.entity.internal.builtin.DocumentPolicy.OnCreateCreate.FIRST_WINS;
 import static dev.converge.entity.internal.builtin.DocumentPolicy.OnCreateCreate.MERGE;
 import static dev.converge.entity.internal.builtin.DocumentPolicy.OnDeleteUpdate.DELETE_WINS;
@@ -38,13 +29,21 @@ import dev.converge.engine.testkit.Author;
 import dev.converge.engine.testkit.EntityLaws;
 import dev.converge.engine.testkit.EventGenerator;
 import dev.converge.engine.testkit.internal.RandomHistories;
+import dev.converge.entity.internal.types.WireException;
+import dev.converge.node.entity.Cart;
+import dev.converge.node.entity.CartEvent;
+import dev.converge.node.entity.CartType;
+import dev.converge.node.entity.ClaimType;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.entity.LeaseType;
+import dev.converge.node.entity.PathEdit;
+import dev.converge.node.entity.Rig;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EventCodec;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.TypeFixture;
-import dev.converge.entity.internal.types.WireException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;

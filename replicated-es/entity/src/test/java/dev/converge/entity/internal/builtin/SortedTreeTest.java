@@ -1,13 +1,12 @@
 package dev.converge.entity.internal.builtin;
 
-import dev.converge.node.entity.JsonRig;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.converge.crdt.clock.Dot;
+import dev.converge.node.entity.JsonRig;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.Effect;
 import java.util.List;

@@ -1,13 +1,12 @@
 package dev.converge.entity.internal.builtin;
 
-import dev.converge.node.entity.JsonRig;
-
 import static dev.converge.node.entity.JsonRig.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.entity.internal.builtin.YDocType.Add;
 import dev.converge.entity.internal.builtin.YDocType.State;
+import dev.converge.node.entity.JsonRig;
 import dev.converge.node.json.BadInputException;
 import dev.converge.pekko.TypeFixture;
 import java.nio.file.Path;
@@ -76,11 +75,10 @@ class YDocTest {
             add("u", "'bytes':'','piece':1"), "'piece'",
             add("u", "'bytes':'','pieces':4294967297"), "'pieces'",
             add("u", "'bytes':'','replaces':['u']"), "'replaces'")
-        .forEach(
-            (command, field) ->
-                assertThatThrownBy(() -> a.run(1, command))
-                    .isInstanceOf(BadInputException.class)
-                    .hasMessageStartingWith(field));
+        .forEach((command, field) ->
+            assertThatThrownBy(() -> a.run(1, command))
+                .isInstanceOf(BadInputException.class)
+                .hasMessageStartingWith(field));
   }
 
   @Test

@@ -6,8 +6,10 @@ import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.EventFields.Ruling;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.internal.fold.FoldRules;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.engine.internal.fold.FoldRules;
+import dev.converge.entity.internal.types.ConfiguredEntity;
+import dev.converge.entity.internal.types.DeltaEntity;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.Effect;
@@ -15,8 +17,6 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.StaleContextException;
 import dev.converge.replica.entity.memory.RefoldNeededException;
-import dev.converge.entity.internal.types.ConfiguredEntity;
-import dev.converge.entity.internal.types.DeltaEntity;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -229,10 +229,9 @@ public final class CommandDecider<C, E, S> {
         live.conflicts().stream()
             .filter(one -> one.escalation().id().equals(conflict))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new CommandRefusedException(
-                        "conflict-not-open", "open conflict " + conflict + " not found"));
+            .orElseThrow(() ->
+                new CommandRefusedException(
+                    "conflict-not-open", "open conflict " + conflict + " not found"));
     if (manual.choice() instanceof Choice.Side<C> side
         && !open.escalation().sides().contains(side.side())) {
       throw new CommandRefusedException(

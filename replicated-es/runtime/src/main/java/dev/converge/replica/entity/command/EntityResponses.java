@@ -9,13 +9,13 @@ import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.internal.fold.IndexedFold;
+import dev.converge.entity.internal.types.Keys;
+import dev.converge.entity.internal.value.Copies;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.SessionToken;
 import dev.converge.replica.entity.memory.EntityMemory;
-import dev.converge.entity.internal.types.Keys;
-import dev.converge.entity.internal.value.Copies;
 import dev.converge.replica.wire.BatchMark;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,9 +115,8 @@ public final class EntityResponses {
     }
     return first
         .map(Folded::decision)
-        .filter(
-            decision ->
-                decision instanceof Decision.Discard || decision instanceof Decision.Replace)
+        .filter(decision ->
+            decision instanceof Decision.Discard || decision instanceof Decision.Replace)
         .flatMap(Decision::explanation)
         .orElse(null);
   }

@@ -1,13 +1,13 @@
 package dev.converge.replica.entity.command;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.AuthorOnNode;
+import dev.converge.entity.internal.types.Keys;
+import dev.converge.entity.internal.types.NamedRequest;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.CommandUser;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.replica.clock.ClockVote;
-import dev.converge.entity.internal.types.AuthorOnNode;
-import dev.converge.entity.internal.types.Keys;
-import dev.converge.entity.internal.types.NamedRequest;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

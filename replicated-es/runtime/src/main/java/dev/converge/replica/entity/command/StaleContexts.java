@@ -1,11 +1,11 @@
 package dev.converge.replica.entity.command;
 
+import dev.converge.entity.internal.types.DiscardingEntity;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.StaleCommands;
 import dev.converge.pekko.StaleContextException;
 import dev.converge.replica.entity.memory.RefoldNeededException;
-import dev.converge.entity.internal.types.DiscardingEntity;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package dev.converge.replica.entity.command;
 
 import com.typesafe.config.Config;
-import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.entity.internal.types.Keys;
+import dev.converge.pekko.EntityUnavailableException;
 
 /** The limit on the requests in each of an entity's queues. */
 public final class WaitingLimit {

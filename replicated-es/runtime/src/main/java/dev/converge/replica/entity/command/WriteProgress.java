@@ -1,13 +1,13 @@
 package dev.converge.replica.entity.command;
 
 import dev.converge.engine.event.OriginId;
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.WriteLevelNotReachedException;
 import dev.converge.pekko.WriteOutcomeUnknownException;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.EventRecord;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;

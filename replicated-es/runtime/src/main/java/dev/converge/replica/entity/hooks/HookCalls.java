@@ -5,11 +5,12 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.fold.Folded;
+import dev.converge.entity.internal.NamedReaction;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.FinalEvent;
 import dev.converge.pekko.FinalHook;
-import dev.converge.entity.internal.NamedReaction;
 import dev.converge.replica.entity.ChangeReceiver;
 import dev.converge.replica.entity.EntityResources;
 import dev.converge.replica.entity.EntityRuntime;
@@ -17,7 +18,6 @@ import dev.converge.replica.entity.LocalRef;
 import dev.converge.replica.entity.Outcomes;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -101,11 +101,10 @@ final class HookCalls {
         ? onceFinal.get()
         : call(type, entry, sinceNanos)
             .thenApply(_ -> true)
-            .exceptionallyCompose(
-                error ->
-                    Failures.cause(error) instanceof NotFinalException
-                        ? onceFinal.get()
-                        : failedFuture(error));
+            .exceptionallyCompose(error ->
+                Failures.cause(error) instanceof NotFinalException
+                    ? onceFinal.get()
+                    : failedFuture(error));
   }
 
   private static final class NotFinalException extends EntityUnavailableException {
@@ -148,9 +147,8 @@ final class HookCalls {
     }
     return new Outcomes(runtime)
         .withStates(type, entry.key(), List.of(entry.dot()))
-        .thenCompose(
-            result ->
-                call(entry, result.found(), event -> deliver(receiver, entry, event, result)));
+        .thenCompose(result ->
+            call(entry, result.found(), event -> deliver(receiver, entry, event, result)));
   }
 
   private <E, S> CompletionStage<Boolean> deliver(
@@ -190,9 +188,8 @@ final class HookCalls {
         new ReactionCommands(runtime, order, type, group, entry, sinceNanos);
     return new Outcomes(runtime)
         .withStates(type, entry.key(), List.of(entry.dot()))
-        .thenCompose(
-            result ->
-                call(entry, result.found(), event -> react(reaction, event, result, commands)));
+        .thenCompose(result ->
+            call(entry, result.found(), event -> react(reaction, event, result, commands)));
   }
 
   private <E, S> CompletionStage<Boolean> react(
@@ -238,18 +235,17 @@ final class HookCalls {
     shared.hookThreads.execute(task);
     return ended
         .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .thenCompose(
-            isDone -> {
-              if (isDone) {
-                return completedFuture(true);
-              }
-              task.cancel(true);
-              shared.hookThreads.remove(task);
-              return failedFuture(
-                  new TimeoutException(
-                      "%s did not complete within %s ms (%s)"
-                          .formatted(group.shown(), timeout.toMillis(), TIMEOUT_SETTING)));
-            });
+        .thenCompose(isDone -> {
+          if (isDone) {
+            return completedFuture(true);
+          }
+          task.cancel(true);
+          shared.hookThreads.remove(task);
+          return failedFuture(
+              new TimeoutException(
+                  "%s did not complete within %s ms (%s)"
+                      .formatted(group.shown(), timeout.toMillis(), TIMEOUT_SETTING)));
+        });
   }
 
   private void run(Supplier<CompletionStage<?>> hook, CompletableFuture<Boolean> ended) {
@@ -257,14 +253,13 @@ final class HookCalls {
       // The process may have been paused while the entity loaded or the call was queued.
       LocalRef.requireConfirmed(runtime.log());
       hook.get()
-          .whenComplete(
-              (_, error) -> {
-                if (error == null) {
-                  ended.complete(true);
-                } else {
-                  ended.completeExceptionally(Failures.cause(error));
-                }
-              });
+          .whenComplete((_, error) -> {
+            if (error == null) {
+              ended.complete(true);
+            } else {
+              ended.completeExceptionally(Failures.cause(error));
+            }
+          });
     } catch (Throwable e) {
       ended.completeExceptionally(e);
     }

@@ -1,9 +1,9 @@
 package dev.converge.replica.entity.hooks;
 
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.entity.ChangeReceiver;
 import dev.converge.replica.entity.EntityRuntime;
 import dev.converge.replica.logging.Loggers;
-import dev.converge.entity.internal.types.Keys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.converge.replica.entity.hooks;
 
-import dev.converge.pekko.EntityType;
 import dev.converge.entity.internal.NamedReaction;
+import dev.converge.pekko.EntityType;
 import dev.converge.replica.entity.ChangeReceiver;
 import org.jspecify.annotations.Nullable;
 

@@ -3,16 +3,16 @@ package dev.converge.replica.entity.hooks;
 import com.typesafe.config.Config;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.NamedReaction;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.IncompatibleDataException;
-import dev.converge.entity.internal.NamedReaction;
 import dev.converge.replica.entity.ChangeReceiver;
 import dev.converge.replica.entity.EntityRuntime;
 import dev.converge.replica.entity.HookRunner;
 import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.logging.Loggers;
-import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.wire.LogRow;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,13 +70,12 @@ public final class HookGroups implements HookRunner {
             : DEFAULT_TIMEOUT;
     List<Hooks> groups = new ArrayList<>();
     ReactionOrder order = new ReactionOrder(runtime);
-    ledgers.forEach(
-        (group, ledger) ->
-            groups.add(
-                new Hooks(
-                    runtime,
-                    ledger,
-                    new HookCalls(runtime, group, ledgers.size(), timeout, order, names))));
+    ledgers.forEach((group, ledger) ->
+        groups.add(
+            new Hooks(
+                runtime,
+                ledger,
+                new HookCalls(runtime, group, ledgers.size(), timeout, order, names))));
     groups.stream()
         .filter(one -> one.group().isNamed() && one.group().receiver() == null)
         .forEach(order::add);

@@ -3,8 +3,8 @@ package dev.converge.replica.entity.hooks;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.EntityType;
 import dev.converge.entity.internal.types.WireException;
+import dev.converge.pekko.EntityType;
 import dev.converge.replica.wire.CborRecords;
 import java.util.Collection;
 import java.util.List;
@@ -109,15 +109,14 @@ final class HookLedger {
   synchronized void merge(Report report, ReplicaId self) {
     addProgress(report);
     Map<String, String> theirs = Objects.requireNonNullElse(report.starts(), Map.of());
-    starts.replaceAll(
-        (type, ours) -> {
-          String text = theirs.get(type);
-          if (text == null) {
-            return ours;
-          }
-          VersionVector earliest = ours.meet(CborRecords.vector(text));
-          return ours.get(self) == 0 ? earliest : earliest.with(self, ours.get(self));
-        });
+    starts.replaceAll((type, ours) -> {
+      String text = theirs.get(type);
+      if (text == null) {
+        return ours;
+      }
+      VersionVector earliest = ours.meet(CborRecords.vector(text));
+      return ours.get(self) == 0 ? earliest : earliest.with(self, ours.get(self));
+    });
   }
 
   /** Returns the entity types to which this group is known to send commands. */

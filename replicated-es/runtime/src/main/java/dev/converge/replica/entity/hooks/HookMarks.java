@@ -2,9 +2,9 @@ package dev.converge.replica.entity.hooks;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.entity.hooks.HookLedger.Report;
 import dev.converge.replica.journal.ReplicaLog;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.CborRecords;
 import java.nio.ByteBuffer;
 import java.util.Collection;

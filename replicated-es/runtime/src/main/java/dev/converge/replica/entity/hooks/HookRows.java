@@ -1,13 +1,13 @@
 package dev.converge.replica.entity.hooks;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.entity.internal.types.Keys;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.entity.hooks.HookQueue.Entry;
 import dev.converge.replica.entity.hooks.RetrySchedule.Retry;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.logging.Loggers;
-import dev.converge.entity.internal.types.EventRecord;
-import dev.converge.entity.internal.types.Keys;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.Erased;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;

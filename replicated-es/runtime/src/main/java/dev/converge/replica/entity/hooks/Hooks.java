@@ -3,12 +3,12 @@ package dev.converge.replica.entity.hooks;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.membership.ReplicaSet;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.pekko.SessionToken;
 import dev.converge.replica.entity.EntityRuntime;
 import dev.converge.replica.entity.hooks.HookLedger.Report;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.replication.PeerRequests;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.CborRecords;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
@@ -142,11 +142,10 @@ final class Hooks {
         .peers()
         .ask(runner.name(), turnTopic(), request, ENTITY_LIMIT)
         .thenApply(bytes -> CborRecords.readPartial(bytes, TurnReport.class))
-        .thenApply(
-            report -> {
-              ledger.addTargets(report.entity().targets());
-              return report;
-            })
+        .thenApply(report -> {
+          ledger.addTargets(report.entity().targets());
+          return report;
+        })
         .exceptionally(_ -> new TurnReport(known(origin, key), null));
   }
 
@@ -299,14 +298,13 @@ final class Hooks {
         .completeOnTimeout(null, STOP_CALLS.toMillis(), TimeUnit.MILLISECONDS)
         .thenCompose(_ -> all(logs(), OriginHooks::save))
         .thenCompose(_ -> exchange(STOP_EXCHANGE))
-        .exceptionally(
-            error -> {
-              LOG.warn(
-                  "{} cannot store the progress of hooks; some will be called again",
-                  runtime.self(),
-                  error);
-              return null;
-            });
+        .exceptionally(error -> {
+          LOG.warn(
+              "{} cannot store the progress of hooks; some will be called again",
+              runtime.self(),
+              error);
+          return null;
+        });
   }
 
   private static <T> CompletableFuture<Void> all(
@@ -339,10 +337,7 @@ final class Hooks {
     return all(
         peers.peers(),
         peer ->
-            peers
-                .ask(peer, topic, report, limit)
-                .thenAccept(this::merge)
-                .exceptionally(_ -> null));
+            peers.ask(peer, topic, report, limit).thenAccept(this::merge).exceptionally(_ -> null));
   }
 
   private void merge(byte[] report) {

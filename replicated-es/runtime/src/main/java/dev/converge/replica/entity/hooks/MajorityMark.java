@@ -52,15 +52,14 @@ final class MajorityMark {
         .heldBy(0, rows, LIMIT)
         // The entity must have the row before it is asked for the event's outcome.
         .thenCompose(_ -> runtime.dispatchProgress().await(rows, LIMIT))
-        .whenComplete(
-            (_, error) -> {
-              if (error == null) {
-                mark.accumulateAndGet(lsn, Math::max);
-              }
-              isWaiting.set(false);
-              if (error == null) {
-                runtime.executor().execute(moved);
-              }
-            });
+        .whenComplete((_, error) -> {
+          if (error == null) {
+            mark.accumulateAndGet(lsn, Math::max);
+          }
+          isWaiting.set(false);
+          if (error == null) {
+            runtime.executor().execute(moved);
+          }
+        });
   }
 }

@@ -1,6 +1,7 @@
 package dev.converge.replica.entity.hooks;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.entity.EntityResources;
 import dev.converge.replica.entity.EntityRuntime;
 import dev.converge.replica.entity.hooks.HookQueue.Entry;
@@ -8,7 +9,6 @@ import dev.converge.replica.entity.hooks.RetrySchedule.Retry;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.threads.Failures;
 import dev.converge.replica.threads.Scheduler;
-import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.wire.LogRow;
 import java.time.Duration;
 import java.util.List;
@@ -209,20 +209,18 @@ final class OriginHooks {
   /** Runs a retry; {@code free} gives back its slot, and is called under the lock. */
   private void retry(Retry retry, Runnable free) {
     CompletableFuture.supplyAsync(() -> rows.first(retry), runtime.blocking())
-        .whenComplete(
-            (found, error) -> {
-              if (error != null || found.isEmpty()) {
-                retried(retry, free, null, 0, error);
-              } else if (!isDue(found.get().entry())) {
-                postpone(retry, free);
-              } else {
-                Entry entry = found.get().entry();
-                calls
-                    .call(entry, retry.listedAt())
-                    .whenComplete(
-                        (_, why) -> retried(retry, free, entry, found.get().position(), why));
-              }
-            });
+        .whenComplete((found, error) -> {
+          if (error != null || found.isEmpty()) {
+            retried(retry, free, null, 0, error);
+          } else if (!isDue(found.get().entry())) {
+            postpone(retry, free);
+          } else {
+            Entry entry = found.get().entry();
+            calls
+                .call(entry, retry.listedAt())
+                .whenComplete((_, why) -> retried(retry, free, entry, found.get().position(), why));
+          }
+        });
   }
 
   private void postpone(Retry retry, Runnable free) {
@@ -267,14 +265,13 @@ final class OriginHooks {
     // Not under this lock, because it takes that of another group.
     CompletableFuture.completedFuture(deferred)
         .thenComposeAsync(ReactionOrder.Deferred::notice, runtime.executor())
-        .thenAccept(
-            isDone -> {
-              if (isDone) {
-                runtime.executor().execute(again);
-              } else {
-                Scheduler.on(runtime.executor()).later(Duration.ofNanos(pauseNanos), again);
-              }
-            });
+        .thenAccept(isDone -> {
+          if (isDone) {
+            runtime.executor().execute(again);
+          } else {
+            Scheduler.on(runtime.executor()).later(Duration.ofNanos(pauseNanos), again);
+          }
+        });
   }
 
   private static String describe(Throwable error) {
@@ -331,11 +328,10 @@ final class OriginHooks {
     written = progress;
     saved =
         HookMarks.save(runtime.log(), calls.group(), origin, progress)
-            .thenRun(
-                () -> {
-                  savedMark = mark;
-                  ledger.put(origin, progress);
-                });
+            .thenRun(() -> {
+              savedMark = mark;
+              ledger.put(origin, progress);
+            });
     return saved;
   }
 }

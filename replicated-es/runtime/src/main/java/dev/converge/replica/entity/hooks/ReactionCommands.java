@@ -3,12 +3,12 @@ package dev.converge.replica.entity.hooks;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.engine.event.OriginId;
+import dev.converge.entity.internal.NamedReaction;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.entity.internal.NamedReaction;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.WriteLevel;
@@ -73,12 +73,11 @@ final class ReactionCommands implements NamedReaction.Commands {
   private CompletionStage<Boolean> requireTurn(Set<String> targets) {
     return order
         .turn(source, group, entry, targets, sinceNanos)
-        .thenApply(
-            turn -> {
-              granted = turn;
-              cleared = targets;
-              return true;
-            });
+        .thenApply(turn -> {
+          granted = turn;
+          cleared = targets;
+          return true;
+        });
   }
 
   /** Waits within the call, which happens only for a reaction's first commands to a type. */
@@ -87,17 +86,16 @@ final class ReactionCommands implements NamedReaction.Commands {
       return completedFuture(true);
     }
     return requireTurn(Set.of(type))
-        .exceptionallyCompose(
-            error -> {
-              if (hasEnded || !(Failures.cause(error) instanceof ReactionOrder.Deferred)) {
-                return unavailable(error);
-              }
-              Executor later =
-                  Scheduler.on(runtime.executor())
-                      .delayed(Duration.ofMillis(PAUSE_MILLIS.pause(attempts)));
-              return CompletableFuture.runAsync(() -> {}, later)
-                  .thenCompose(_ -> awaitTurn(type, attempts + 1));
-            });
+        .exceptionallyCompose(error -> {
+          if (hasEnded || !(Failures.cause(error) instanceof ReactionOrder.Deferred)) {
+            return unavailable(error);
+          }
+          Executor later =
+              Scheduler.on(runtime.executor())
+                  .delayed(Duration.ofMillis(PAUSE_MILLIS.pause(attempts)));
+          return CompletableFuture.runAsync(() -> {}, later)
+              .thenCompose(_ -> awaitTurn(type, attempts + 1));
+        });
   }
 
   /** Another node's command is on a majority, which need not include this node. */
@@ -114,12 +112,11 @@ final class ReactionCommands implements NamedReaction.Commands {
     return target
         .get(level, null)
         .thenApply(_ -> true)
-        .exceptionallyCompose(
-            error ->
-                // The command reports that its target is erased, as a reaction expects.
-                Failures.cause(error) instanceof EntityErasedException
-                    ? completedFuture(true)
-                    : unavailable(error));
+        .exceptionallyCompose(error ->
+            // The command reports that its target is erased, as a reaction expects.
+            Failures.cause(error) instanceof EntityErasedException
+                ? completedFuture(true)
+                : unavailable(error));
   }
 
   /** Fails so that the reaction is retried, even if it ignores the result of its command. */

@@ -5,8 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.Folded;
-import dev.converge.pekko.EntityType;
 import dev.converge.entity.internal.NamedReaction;
+import dev.converge.pekko.EntityType;
 import dev.converge.pekko.SessionToken;
 import dev.converge.replica.entity.EntityMsg;
 import dev.converge.replica.entity.EntityRuntime;
@@ -126,10 +126,9 @@ final class ReactionOrder {
           }
           boolean isShared = !Set.of(runtime.self()).containsAll(last.entries().keySet());
           return CompletableFuture.allOf(checks.toArray(new CompletableFuture<?>[0]))
-              .thenApply(
-                  _ ->
-                      conclude(
-                          checks.stream().map(CompletableFuture::join).toList(), origin, isShared));
+              .thenApply(_ ->
+                  conclude(
+                      checks.stream().map(CompletableFuture::join).toList(), origin, isShared));
         },
         runtime.executor());
   }
@@ -192,10 +191,9 @@ final class ReactionOrder {
     return check
         .group()
         .requestProgressOf(check.log(), key)
-        .thenCompose(
-            report ->
-                openCalls(check, report.entity().progress(), end)
-                    .thenApply(open -> new Checked(open, tokenOf(check.log(), report.token()))));
+        .thenCompose(report ->
+            openCalls(check, report.entity().progress(), end)
+                .thenApply(open -> new Checked(open, tokenOf(check.log(), report.token()))));
   }
 
   private <E> CompletionStage<Optional<OpenCalls>> openCalls(
@@ -207,14 +205,10 @@ final class ReactionOrder {
     return CompletableFuture.supplyAsync(
             () -> rows.openBefore(check.entry(), progress, MAX_EXAMINED), runtime.blocking())
         .thenCompose(open -> called(check, open))
-        .thenApply(
-            open ->
-                open.stream()
-                    .findFirst()
-                    .map(
-                        first ->
-                            new OpenCalls(
-                                check.group(), check.log(), first, open.getLast())));
+        .thenApply(open ->
+            open.stream()
+                .findFirst()
+                .map(first -> new OpenCalls(check.group(), check.log(), first, open.getLast())));
   }
 
   /** Returns those of these events that the reaction is called for, or may be. */
@@ -224,16 +218,14 @@ final class ReactionOrder {
     }
     return new Outcomes(runtime)
         .of(check.type(), check.entry().key(), open.stream().map(Entry::dot).toList())
-        .thenApply(
-            found ->
-                open.stream()
-                    .filter(
-                        one -> {
-                          Folded<E> outcome = found.outcomes().get(one.dot());
-                          return outcome == null
-                              ? found.parked().contains(one.dot())
-                              : check.reaction().appliesTo(outcome);
-                        })
-                    .toList());
+        .thenApply(found ->
+            open.stream()
+                .filter(one -> {
+                  Folded<E> outcome = found.outcomes().get(one.dot());
+                  return outcome == null
+                      ? found.parked().contains(one.dot())
+                      : check.reaction().appliesTo(outcome);
+                })
+                .toList());
   }
 }

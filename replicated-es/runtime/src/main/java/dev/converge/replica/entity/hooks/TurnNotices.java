@@ -72,12 +72,11 @@ final class TurnNotices {
   /** Responds with a byte if a notice will follow. */
   private CompletionStage<byte[]> watched(Watch watch) {
     notice(watch.call())
-        .thenAccept(
-            isDone -> {
-              if (isDone) {
-                peers.ask(watch.node(), doneTopic, CborRecords.write(watch.call()), WAIT);
-              }
-            });
+        .thenAccept(isDone -> {
+          if (isDone) {
+            peers.ask(watch.node(), doneTopic, CborRecords.write(watch.call()), WAIT);
+          }
+        });
     return completedFuture(new byte[isOpenHere.test(watch) ? 1 : 0]);
   }
 

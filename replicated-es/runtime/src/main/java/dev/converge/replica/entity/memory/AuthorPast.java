@@ -5,13 +5,13 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.internal.fold.ConflictingEventNeeds;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.internal.fold.ConflictingEventNeeds;
 import dev.converge.engine.internal.fold.FoldOptions;
 import dev.converge.engine.internal.fold.IndexedFold;
-import dev.converge.replica.snapshot.EntitySnapshot;
 import dev.converge.entity.internal.types.Keys;
+import dev.converge.replica.snapshot.EntitySnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -53,15 +53,14 @@ public final class AuthorPast<S, E> {
     // Its events come in order, so it need not retain them for an opaque state.
     fromStart
         .eviction()
-        .rebuildWith(
-            (dots, _) -> {
-              // Only an event that is set aside needs an earlier state.
-              throw FoldException.relayed(
-                  Keys.shown(key)
-                      + " has an event that is set aside, and a state that cannot be copied, so the state that an earlier reader saw is unavailable; make the state copyable",
-                  dots.next(dots.entries().keySet().iterator().next()),
-                  null);
-            });
+        .rebuildWith((dots, _) -> {
+          // Only an event that is set aside needs an earlier state.
+          throw FoldException.relayed(
+              Keys.shown(key)
+                  + " has an event that is set aside, and a state that cannot be copied, so the state that an earlier reader saw is unavailable; make the state copyable",
+              dots.next(dots.entries().keySet().iterator().next()),
+              null);
+        });
     this.author = author;
     this.fold = fromStart;
     this.context = CausalContext.of(start.fold().vector());

@@ -1,17 +1,17 @@
 package dev.converge.replica.entity.memory;
 
-import dev.converge.engine.internal.fold.CopyingModel;
 import dev.converge.engine.fold.EntityModel;
-import dev.converge.pekko.EntityType;
-import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.engine.internal.fold.CopyingModel;
 import dev.converge.entity.internal.SingleWriter;
 import dev.converge.entity.internal.SnapshotStates;
-import dev.converge.pekko.StaleCommands;
-import dev.converge.replica.logging.Loggers;
-import dev.converge.replica.snapshot.SnapshotCodec;
 import dev.converge.entity.internal.types.BuiltInEntity;
 import dev.converge.entity.internal.value.GuardedModel;
 import dev.converge.entity.internal.value.HandlerChecks;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.StaleCommands;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.snapshot.SnapshotCodec;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -6,11 +6,11 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.internal.fold.ConflictingEventNeeds;
 import dev.converge.engine.fold.EntityModel;
+import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.internal.fold.ConflictingEventNeeds;
 import dev.converge.engine.internal.fold.Eviction;
 import dev.converge.engine.internal.fold.FoldCheckpoint;
-import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.internal.fold.FoldOptions;
 import dev.converge.engine.internal.fold.IndexedFold;
 import dev.converge.engine.internal.fold.TailNeeded;
@@ -18,11 +18,11 @@ import dev.converge.engine.internal.replica.EntityFrontier;
 import dev.converge.engine.internal.replica.EntityReplica;
 import dev.converge.engine.internal.sync.AdmitResult;
 import dev.converge.engine.internal.sync.SyncLimits;
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.memory.DecodedSize;
 import dev.converge.replica.replication.ReplicaState.Frontier;
 import dev.converge.replica.snapshot.EntitySnapshot;
-import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.wire.EventOrder;
 import dev.converge.replica.wire.LoggedEvent;
 import java.util.ArrayDeque;
@@ -207,14 +207,13 @@ public final class EntityMemory<S, E> {
       replica
           .eventByDot(dot)
           .filter(held -> !Arrays.equals(held.event().hash().bytes(), read.record().hash()))
-          .ifPresent(
-              held ->
-                  LOG.error(
-                      "two events of {} have the dot {}: keeping {} and ignoring the one in {}",
-                      entity,
-                      dot,
-                      held.event(),
-                      read.row().where()));
+          .ifPresent(held ->
+              LOG.error(
+                  "two events of {} have the dot {}: keeping {} and ignoring the one in {}",
+                  entity,
+                  dot,
+                  held.event(),
+                  read.row().where()));
     } catch (FoldException e) {
       LOG.debug(
           "skipping the comparison of duplicate events because {} cannot be folded", entity, e);
@@ -471,12 +470,11 @@ public final class EntityMemory<S, E> {
     EventPositions.Head[] head = {null};
     positions
         .covered()
-        .forEach(
-            (origin, lsn) -> {
-              if (head[0] == null || lsn > stable.get(origin)) {
-                head[0] = new EventPositions.Head(origin, time, lsn);
-              }
-            });
+        .forEach((origin, lsn) -> {
+          if (head[0] == null || lsn > stable.get(origin)) {
+            head[0] = new EventPositions.Head(origin, time, lsn);
+          }
+        });
     return head[0] != null ? head[0] : new EventPositions.Head(self, time, 0);
   }
 

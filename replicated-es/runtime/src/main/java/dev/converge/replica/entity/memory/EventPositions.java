@@ -224,15 +224,14 @@ public final class EventPositions {
    */
   @Nullable HybridTimestamp latest(VersionVector dots) {
     long[] latest = {0};
-    dots.forEach(
-        (replica, sequence) -> {
-          OriginPositions line = find(replica);
-          if (line == null || sequence > line.last()) {
-            latest[0] = Long.MAX_VALUE;
-          } else if (line.holds(sequence)) {
-            latest[0] = Math.max(latest[0], line.time(sequence).packed());
-          }
-        });
+    dots.forEach((replica, sequence) -> {
+      OriginPositions line = find(replica);
+      if (line == null || sequence > line.last()) {
+        latest[0] = Long.MAX_VALUE;
+      } else if (line.holds(sequence)) {
+        latest[0] = Math.max(latest[0], line.time(sequence).packed());
+      }
+    });
     return latest[0] == Long.MAX_VALUE ? null : HybridTimestamp.ofPacked(latest[0]);
   }
 }

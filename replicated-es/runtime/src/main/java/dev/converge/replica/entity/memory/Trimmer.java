@@ -107,15 +107,14 @@ public final class Trimmer<S, E> {
       return null;
     }
     ConflictingEventNeeds wanted = new ConflictingEventNeeds();
-    omitted.forEach(
-        (replica, last) -> {
-          long seen = context.vector().get(replica);
-          if (seen < last && fold.releasedVector().get(replica) - seen <= window) {
-            wanted.addAllAfter(replica, seen, time);
-          } else if (seen < last && isLive && asksForOmitted) {
-            wanted.addEnds(context, replica);
-          }
-        });
+    omitted.forEach((replica, last) -> {
+      long seen = context.vector().get(replica);
+      if (seen < last && fold.releasedVector().get(replica) - seen <= window) {
+        wanted.addAllAfter(replica, seen, time);
+      } else if (seen < last && isLive && asksForOmitted) {
+        wanted.addEnds(context, replica);
+      }
+    });
     return needs.covers(wanted) ? null : RefoldNeed.of(wanted, asksForOmitted);
   }
 

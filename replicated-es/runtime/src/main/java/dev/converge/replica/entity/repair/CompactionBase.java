@@ -111,10 +111,8 @@ final class CompactionBase<S, E> {
     ConflictingEventNeeds conflictingEvents = new ConflictingEventNeeds();
     base.fold()
         .vector()
-        .forEach(
-            (replica, _) ->
-                conflictingEvents.addAllAfter(
-                    replica, mayDrop.get(replica), FoldLimits.END_OF_TIME));
+        .forEach((replica, _) ->
+            conflictingEvents.addAllAfter(replica, mayDrop.get(replica), FoldLimits.END_OF_TIME));
     for (EntitySnapshot<S, E> start : startsBefore(base)) {
       if (!mayDrop.covers(start.fold().dropped())) {
         continue;
@@ -154,8 +152,7 @@ final class CompactionBase<S, E> {
         starts.add(start);
       }
     }
-    if (all.getLast().position() < base.position()
-        && storage.usable(all.getLast()) == null) {
+    if (all.getLast().position() < base.position() && storage.usable(all.getLast()) == null) {
       // After a deploy the oldest snapshot may need a migration.
       starts.add(storage.earliest());
     }

@@ -1,6 +1,7 @@
 package dev.converge.replica.entity.repair;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.RepairReport;
@@ -9,7 +10,6 @@ import dev.converge.replica.journal.DamagedRowException;
 import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.replication.PeerRequests;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.CborRecords;
 import dev.converge.replica.wire.LogRow;
 import java.time.Duration;
@@ -50,11 +50,10 @@ final class DamagedRowRepair {
 
   CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id) {
     return CompletableFuture.supplyAsync(() -> now(type, id), runtime.blocking())
-        .thenCompose(
-            report ->
-                report.isWhole()
-                    ? runtime.repaired(type.key(id)).thenApply(_ -> report)
-                    : CompletableFuture.completedFuture(report));
+        .thenCompose(report ->
+            report.isWhole()
+                ? runtime.repaired(type.key(id)).thenApply(_ -> report)
+                : CompletableFuture.completedFuture(report));
   }
 
   private RepairReport now(EntityType<?, ?, ?> type, String id) {

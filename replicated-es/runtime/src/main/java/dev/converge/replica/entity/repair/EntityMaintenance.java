@@ -3,13 +3,15 @@ package dev.converge.replica.entity.repair;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.crdt.internal.Sha256;
 import dev.converge.engine.internal.fold.UserCode;
-import dev.converge.pekko.EntitiesStatus;
 import dev.converge.entity.internal.EntityLifetime;
+import dev.converge.entity.internal.StateHash;
+import dev.converge.entity.internal.StoredStates;
+import dev.converge.entity.internal.types.Keys;
+import dev.converge.entity.internal.types.WireException;
+import dev.converge.pekko.EntitiesStatus;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.StateCodec;
-import dev.converge.entity.internal.StateHash;
-import dev.converge.entity.internal.StoredStates;
 import dev.converge.pekko.TypesStatus;
 import dev.converge.replica.entity.EntityMsg;
 import dev.converge.replica.entity.EntityRuntime;
@@ -26,8 +28,6 @@ import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.replication.PeerRequests;
 import dev.converge.replica.replication.ReplicaState.Frontier;
 import dev.converge.replica.snapshot.SnapshotHeader;
-import dev.converge.entity.internal.types.Keys;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.CborRecords;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -87,13 +87,12 @@ public final class EntityMaintenance {
   public CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id, String source) {
     return repair
         .repair(type, id)
-        .thenCompose(
-            rows ->
-                rows.isWhole()
-                    ? states
-                        .refold(type, type.key(id), source)
-                        .thenApply(isChanged -> isChanged ? withState(rows, source) : rows)
-                    : CompletableFuture.completedFuture(rows));
+        .thenCompose(rows ->
+            rows.isWhole()
+                ? states
+                    .refold(type, type.key(id), source)
+                    .thenApply(isChanged -> isChanged ? withState(rows, source) : rows)
+                : CompletableFuture.completedFuture(rows));
   }
 
   private static RepairReport withState(RepairReport rows, String source) {
@@ -338,13 +337,12 @@ public final class EntityMaintenance {
       CompletionStage<Void> asked =
           peers
               .ask(peer, TOPIC, request, LIMIT)
-              .handle(
-                  (response, error) -> {
-                    if (error == null) {
-                      compare(key, own, peer, response);
-                    }
-                    return null;
-                  });
+              .handle((response, error) -> {
+                if (error == null) {
+                  compare(key, own, peer, response);
+                }
+                return null;
+              });
       all = all.thenCombine(asked, (_, _) -> null);
     }
     return all;

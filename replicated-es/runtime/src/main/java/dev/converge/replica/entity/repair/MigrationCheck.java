@@ -2,10 +2,11 @@ package dev.converge.replica.entity.repair;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.converge.entity.internal.StoredStates;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.StateCodec;
-import dev.converge.entity.internal.StoredStates;
 import dev.converge.replica.entity.EntityEnvironment;
 import dev.converge.replica.entity.memory.UnreadableException;
 import dev.converge.replica.entity.storage.EntityStorage;
@@ -14,7 +15,6 @@ import dev.converge.replica.journal.DamagedRowException;
 import dev.converge.replica.journal.history.StoredSnapshot;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.snapshot.SnapshotHeader;
-import dev.converge.entity.internal.types.WireException;
 import java.util.Collection;
 import java.util.List;
 import org.slf4j.Logger;

@@ -4,10 +4,11 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.internal.fold.IndexedFold;
+import dev.converge.entity.internal.StoredStates;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.StateCodec;
-import dev.converge.entity.internal.StoredStates;
 import dev.converge.replica.entity.EntityEnvironment;
 import dev.converge.replica.entity.memory.EntityKind;
 import dev.converge.replica.entity.memory.EntityMemory;
@@ -21,7 +22,6 @@ import dev.converge.replica.replication.ReplicaState.Frontier;
 import dev.converge.replica.snapshot.CheckpointStore;
 import dev.converge.replica.snapshot.EntitySnapshot;
 import dev.converge.replica.snapshot.SnapshotHeader;
-import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.wire.LoggedEvent;
 import java.util.Arrays;
 import java.util.List;
@@ -122,7 +122,8 @@ final class RepairSnapshot<S, E> {
   /**
    * Plans to adopt a peer's snapshot.
    *
-   * @throws dev.converge.entity.internal.types.WireException if the deployed code would not have written it
+   * @throws dev.converge.entity.internal.types.WireException if the deployed code would not have
+   *     written it
    * @throws UnreadableException if this journal lacks an event after it, or has one that needs an
    *     older snapshot
    */

@@ -1,6 +1,8 @@
 package dev.converge.replica.entity.repair;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.Keys;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.replica.entity.EntityRuntime;
@@ -10,8 +12,6 @@ import dev.converge.replica.entity.repair.RepairSnapshot.Plan;
 import dev.converge.replica.entity.storage.EntityErrors;
 import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.CborRecords;
 import dev.converge.replica.wire.PeerMessageCodec;
 import java.time.Duration;

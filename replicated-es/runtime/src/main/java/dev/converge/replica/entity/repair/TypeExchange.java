@@ -3,15 +3,15 @@ package dev.converge.replica.entity.repair;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.internal.Sha256;
 import dev.converge.engine.internal.membership.ReplicaSet;
-import dev.converge.pekko.EntityType;
 import dev.converge.entity.internal.StoredStates;
+import dev.converge.entity.internal.types.ReplaceableStates;
+import dev.converge.pekko.EntityType;
 import dev.converge.pekko.TypesStatus.Difference;
 import dev.converge.replica.entity.EntityEnvironment;
 import dev.converge.replica.entity.EntityRuntime;
 import dev.converge.replica.linearizable.LinearizableOptions;
 import dev.converge.replica.replication.PeerRequests;
 import dev.converge.replica.threads.Scheduler;
-import dev.converge.entity.internal.types.ReplaceableStates;
 import dev.converge.replica.wire.CborRecords;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,8 +74,7 @@ final class TypeExchange {
     runtime
         .lifetimes()
         .forEach(
-            (type, it) ->
-                code.computeIfPresent(type, (_, one) -> one + ", " + it.description()));
+            (type, it) -> code.computeIfPresent(type, (_, one) -> one + ", " + it.description()));
     parts.peers().handle(TOPIC, this::respond);
     options.askWith(this::askOnce);
     announce(runtime, ANNOUNCEMENTS);
@@ -169,18 +168,15 @@ final class TypeExchange {
             : new Request(parts.log().self().name(), own, known);
     return peers
         .ask(member, TOPIC, CborRecords.write(request), LIMIT)
-        .thenApply(
-            response -> {
-              Exchange next =
-                  last != null && response.length == 0
-                      ? new Exchange(own, last.heard(), last.digest())
-                      : new Exchange(
-                          own,
-                          CborRecords.read(response, Definitions.class).types(),
-                          digest(response));
-              exchanges.put(member, next);
-              return compare(member, next.heard());
-            })
+        .thenApply(response -> {
+          Exchange next =
+              last != null && response.length == 0
+                  ? new Exchange(own, last.heard(), last.digest())
+                  : new Exchange(
+                      own, CborRecords.read(response, Definitions.class).types(), digest(response));
+          exchanges.put(member, next);
+          return compare(member, next.heard());
+        })
         .exceptionally(_ -> unknown(member, "it did not respond"))
         .toCompletableFuture();
   }
@@ -210,24 +206,18 @@ final class TypeExchange {
    */
   List<Difference> differences() {
     List<Difference> all = new ArrayList<>(Objects.requireNonNullElse(differences, List.of()));
-    all.removeIf(
-        it ->
-            LinearizableOptions.isMismatch(it)
-                && !options.differing(it.type()).contains(it.node()));
+    all.removeIf(it ->
+        LinearizableOptions.isMismatch(it) && !options.differing(it.type()).contains(it.node()));
     own()
-        .forEach(
-            (type, here) ->
-                options.differing(type).forEach(member -> addMismatch(all, type, member, here)));
+        .forEach((type, here) ->
+            options.differing(type).forEach(member -> addMismatch(all, type, member, here)));
     return all;
   }
 
   /** Adds what is known from before the member became unreachable, or from its own request. */
   private static void addMismatch(List<Difference> all, String type, String member, String here) {
-    all.removeIf(
-        it ->
-            it.type().equals(type)
-                && it.node().equals(member)
-                && !LinearizableOptions.isMismatch(it));
+    all.removeIf(it ->
+        it.type().equals(type) && it.node().equals(member) && !LinearizableOptions.isMismatch(it));
     if (all.stream().noneMatch(it -> it.type().equals(type) && it.node().equals(member))) {
       all.add(new Difference(type, member, here, LinearizableOptions.oppositeOf(here)));
     }

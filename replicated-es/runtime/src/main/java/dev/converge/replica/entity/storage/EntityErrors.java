@@ -1,5 +1,6 @@
 package dev.converge.replica.entity.storage;
 
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityUnavailableException;
@@ -9,7 +10,6 @@ import dev.converge.replica.entity.memory.UnreadableException;
 import dev.converge.replica.journal.DamagedRowException;
 import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.journal.ReplicaLog;
-import dev.converge.entity.internal.types.Keys;
 
 /** Creates the exceptions that callers receive for an entity that cannot be read. */
 public final class EntityErrors {

@@ -1,9 +1,10 @@
 package dev.converge.replica.entity.storage;
 
 import dev.converge.engine.fold.FoldException;
-import dev.converge.engine.internal.fold.UserCode;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.engine.internal.fold.UserCode;
 import dev.converge.engine.internal.replica.TailNeededException;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityUnavailableException;
@@ -12,7 +13,6 @@ import dev.converge.replica.entity.memory.UnreadableException;
 import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.WireException;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.RejectedExecutionException;

@@ -3,6 +3,8 @@ package dev.converge.replica.entity.storage;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.Keys;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.replica.entity.memory.EntityKind;
 import dev.converge.replica.entity.memory.UnreadableException;
@@ -11,8 +13,6 @@ import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.snapshot.EntitySnapshot;
 import dev.converge.replica.snapshot.SnapshotCodec;
 import dev.converge.replica.snapshot.SnapshotHeader;
-import dev.converge.entity.internal.types.Keys;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.LoggedEvent;
 import java.util.List;
 import java.util.Objects;
@@ -50,8 +50,7 @@ public final class FoldStart {
     // Compaction keeps the oldest snapshot, so each of them covers all that it removed.
     List<VersionVector> all =
         snapshots.stream().map(FoldStart::dotsOf).filter(Objects::nonNull).toList();
-    VersionVector covered =
-        all.isEmpty() ? null : withFirstEvents(all.getLast(), all.get(0));
+    VersionVector covered = all.isEmpty() ? null : withFirstEvents(all.getLast(), all.get(0));
     VersionVector present = VersionVector.empty();
     for (LoggedEvent row : rows) {
       Dot dot = dotOf(row);

@@ -2,6 +2,7 @@ package dev.converge.replica.entity.storage;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.FoldException;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.entity.memory.AuthorPast;
 import dev.converge.replica.entity.memory.EntityMemory;
 import dev.converge.replica.entity.memory.FoldLimits;
@@ -9,7 +10,6 @@ import dev.converge.replica.entity.memory.RefoldNeed;
 import dev.converge.replica.entity.memory.Schema;
 import dev.converge.replica.entity.memory.Trimmer;
 import dev.converge.replica.snapshot.EntitySnapshot;
-import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.wire.LoggedEvent;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -55,8 +55,7 @@ final class LateWrites<S, E> {
       }
     }
     FoldSearch<S, E> search = new FoldSearch<>(storage, snapshots, starts(), needs);
-    JournalFold<S, E> fold =
-        search.find(_ -> true, storage.attempt(load, null, Long.MAX_VALUE));
+    JournalFold<S, E> fold = search.find(_ -> true, storage.attempt(load, null, Long.MAX_VALUE));
     pasts.forEach(fold.memory()::remember);
     summarize(fold, search.needs());
     return fold;

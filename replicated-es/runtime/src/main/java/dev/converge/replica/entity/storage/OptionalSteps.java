@@ -1,6 +1,7 @@
 package dev.converge.replica.entity.storage;
 
 import dev.converge.engine.fold.FoldException;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.replica.entity.memory.UnreadableException;
 import dev.converge.replica.journal.DamagedRowException;
@@ -8,7 +9,6 @@ import dev.converge.replica.journal.FencedException;
 import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.Keys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -78,11 +78,10 @@ public final class OptionalSteps {
   CompletionStage<Void> start(FastPath path, String key, Supplier<CompletionStage<Void>> step) {
     return CompletableFuture.allOf()
         .thenCompose(_ -> step.get())
-        .exceptionallyCompose(
-            error -> {
-              failed(path, key, error);
-              return CompletableFuture.allOf();
-            });
+        .exceptionallyCompose(error -> {
+          failed(path, key, error);
+          return CompletableFuture.allOf();
+        });
   }
 
   /** Records the failure of a step that its caller has run. */

@@ -4,10 +4,10 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.entity.memory.UnreadableException;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.snapshot.EntitySnapshot;
-import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
 import dev.converge.replica.wire.LoggedEvent;
@@ -142,9 +142,7 @@ final class OrderedRows {
 
   private List<LogRow> read(long after) {
     int rows =
-        rowsRead == 0
-            ? FIRST_PAGE
-            : Math.clamp(BUFFER_BYTES / (averageBytes() + 1), 1, PAGE);
+        rowsRead == 0 ? FIRST_PAGE : Math.clamp(BUFFER_BYTES / (averageBytes() + 1), 1, PAGE);
     List<LogRow> page = log.entityRows(key, after, rows, BUFFER_BYTES);
     for (LogRow row : page) {
       rowsRead++;
@@ -180,21 +178,20 @@ final class OrderedRows {
       long after = empty.readTo;
       List<LogRow> page = read(after);
       long pageEnd = page.isEmpty() ? Long.MAX_VALUE : page.getLast().position();
-      cursors.forEach(
-          (origin, cursor) -> {
-            if (cursor.readTo >= after && cursor.bytes < BUFFER_BYTES) {
-              long to = Math.min(pageEnd, cursor.last);
-              for (LogRow row : page) {
-                if (row.position() > cursor.readTo
-                    && row.position() <= to
-                    && row.origin().equals(origin)
-                    && isUncovered(row)) {
-                  add(cursor, row);
-                }
-              }
-              cursor.readTo = Math.max(cursor.readTo, to);
+      cursors.forEach((origin, cursor) -> {
+        if (cursor.readTo >= after && cursor.bytes < BUFFER_BYTES) {
+          long to = Math.min(pageEnd, cursor.last);
+          for (LogRow row : page) {
+            if (row.position() > cursor.readTo
+                && row.position() <= to
+                && row.origin().equals(origin)
+                && isUncovered(row)) {
+              add(cursor, row);
             }
-          });
+          }
+          cursor.readTo = Math.max(cursor.readTo, to);
+        }
+      });
     }
   }
 

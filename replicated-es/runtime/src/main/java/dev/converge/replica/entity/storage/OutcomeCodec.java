@@ -93,12 +93,11 @@ final class OutcomeCodec {
   private static void writeDots(BinaryWriter out, List<Dot> dots) {
     Map<ReplicaId, List<Dot>> byReplica = new LinkedHashMap<>();
     dots.forEach(dot -> byReplica.computeIfAbsent(dot.replica(), _ -> new ArrayList<>()).add(dot));
-    byReplica.forEach(
-        (replica, own) -> {
-          writeReplica(out, replica);
-          out.writeVarint(own.size());
-          out.writeSteps(own.stream().mapToLong(Dot::sequence).toArray(), own.size());
-        });
+    byReplica.forEach((replica, own) -> {
+      writeReplica(out, replica);
+      out.writeVarint(own.size());
+      out.writeSteps(own.stream().mapToLong(Dot::sequence).toArray(), own.size());
+    });
   }
 
   private static List<Dot> readDots(BinaryReader in) {

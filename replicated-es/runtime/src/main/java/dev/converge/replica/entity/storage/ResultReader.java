@@ -3,8 +3,8 @@ package dev.converge.replica.entity.storage;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.engine.internal.fold.FoldOptions;
 import dev.converge.engine.fold.Folded;
+import dev.converge.engine.internal.fold.FoldOptions;
 import dev.converge.engine.internal.fold.Lineage;
 import dev.converge.engine.internal.fold.Reapplication;
 import dev.converge.pekko.StateCodec;
@@ -60,17 +60,16 @@ final class ResultReader<S, E> {
 
   /** Returns consecutive events from an index, until {@code end} or beyond {@code maxBytes}. */
   List<PastEvent<S, E>> page(long from, long end, long maxBytes) {
-    return tolerantly(
-        () -> {
-          for (long next = from; next < end && bytesRead <= maxBytes; next = from + found.size()) {
-            ResultBlock block = results.floor(next);
-            if (block == null || block.end() <= next) {
-              return;
-            }
-            int to = (int) (Math.min(end, block.end()) - block.first());
-            addOutcomes(block, IntStream.range((int) (next - block.first()), to).toArray());
-          }
-        });
+    return tolerantly(() -> {
+      for (long next = from; next < end && bytesRead <= maxBytes; next = from + found.size()) {
+        ResultBlock block = results.floor(next);
+        if (block == null || block.end() <= next) {
+          return;
+        }
+        int to = (int) (Math.min(end, block.end()) - block.first());
+        addOutcomes(block, IntStream.range((int) (next - block.first()), to).toArray());
+      }
+    });
   }
 
   /**
@@ -79,34 +78,32 @@ final class ResultReader<S, E> {
    * @param previous null if states are not wanted
    */
   List<PastEvent<S, E>> events(Set<Dot> dots, ReaderStates.@Nullable Of<S> previous) {
-    return tolerantly(
-        () -> {
-          TreeMap<Long, ResultBlock> blocks = new TreeMap<>();
-          TreeSet<Dot> left = new TreeSet<>(dots);
-          while (!left.isEmpty()) {
-            ResultBlock block = blockOf(left.first());
-            if (block == null) {
-              ReplicaId replica = left.first().replica();
-              left.removeIf(
-                  dot -> dot.replica().equals(replica)); // one fold finds the later ones too
-            } else {
-              blocks.put(block.first(), block);
-              block.items().forEach(item -> left.remove(item.dot()));
-            }
-          }
-          Set<Dot> open = new HashSet<>(dots); // blocks of different folds can overlap
-          for (ResultBlock block : blocks.values()) {
-            int[] offsets =
-                IntStream.range(0, block.items().size())
-                    .filter(i -> open.remove(block.items().get(i).dot()))
-                    .toArray();
-            if (previous == null) {
-              addOutcomes(block, offsets);
-            } else if (offsets.length > 0) {
-              addWithStates(block, offsets, previous);
-            }
-          }
-        });
+    return tolerantly(() -> {
+      TreeMap<Long, ResultBlock> blocks = new TreeMap<>();
+      TreeSet<Dot> left = new TreeSet<>(dots);
+      while (!left.isEmpty()) {
+        ResultBlock block = blockOf(left.first());
+        if (block == null) {
+          ReplicaId replica = left.first().replica();
+          left.removeIf(dot -> dot.replica().equals(replica)); // one fold finds the later ones too
+        } else {
+          blocks.put(block.first(), block);
+          block.items().forEach(item -> left.remove(item.dot()));
+        }
+      }
+      Set<Dot> open = new HashSet<>(dots); // blocks of different folds can overlap
+      for (ResultBlock block : blocks.values()) {
+        int[] offsets =
+            IntStream.range(0, block.items().size())
+                .filter(i -> open.remove(block.items().get(i).dot()))
+                .toArray();
+        if (previous == null) {
+          addOutcomes(block, offsets);
+        } else if (offsets.length > 0) {
+          addWithStates(block, offsets, previous);
+        }
+      }
+    });
   }
 
   private List<PastEvent<S, E>> tolerantly(Runnable read) {

@@ -2,8 +2,8 @@ package dev.converge.replica.entity.storage;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.crdt.internal.Sha256;
-import dev.converge.pekko.EntityType;
 import dev.converge.entity.internal.StoredStates;
+import dev.converge.pekko.EntityType;
 import dev.converge.replica.entity.memory.EntityKind;
 import dev.converge.replica.journal.history.HistoryMark;
 import dev.converge.replica.journal.history.ResultRow;

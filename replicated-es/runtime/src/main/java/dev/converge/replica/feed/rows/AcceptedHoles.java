@@ -1,9 +1,8 @@
 package dev.converge.replica.feed.rows;
 
-import dev.converge.pekko.feed.FeedCursor;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.feed.FeedCursor;
 import java.util.Map;
 import java.util.TreeMap;
 

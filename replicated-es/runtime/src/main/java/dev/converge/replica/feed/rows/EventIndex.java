@@ -1,10 +1,9 @@
 package dev.converge.replica.feed.rows;
 
-import dev.converge.pekko.feed.FeedPlace;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.feed.FeedPlace;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.wire.LogRow;
 import java.util.ArrayList;

@@ -1,10 +1,9 @@
 package dev.converge.replica.feed.rows;
 
-import dev.converge.pekko.feed.FeedCursor;
-import dev.converge.pekko.feed.FeedGoneException;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.feed.FeedGoneException;
 
 /**
  * The feed that a cursor belongs to. A partitioned node records it in its cursors, under reserved

@@ -1,11 +1,10 @@
 package dev.converge.replica.feed.rows;
 
-import dev.converge.pekko.feed.FeedCursor;
-import dev.converge.pekko.feed.FeedPlace;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.feed.FeedPlace;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
@@ -79,12 +78,11 @@ final class FinalOrder {
     this.source = source;
     this.from = from;
     this.finalTime = finalTime;
-    held.forEach(
-        (origin, end) -> {
-          Log log = new Log(origin, Math.min(end, from.whole().get(origin)), end);
-          look(log);
-          logs.put(origin, log);
-        });
+    held.forEach((origin, end) -> {
+      Log log = new Log(origin, Math.min(end, from.whole().get(origin)), end);
+      look(log);
+      logs.put(origin, log);
+    });
   }
 
   /** Returns the next events, at most so many. */

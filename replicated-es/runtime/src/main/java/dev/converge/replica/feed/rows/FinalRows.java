@@ -1,12 +1,11 @@
 package dev.converge.replica.feed.rows;
 
-import dev.converge.pekko.feed.FeedCursor;
-import dev.converge.pekko.feed.FeedGoneException;
-import dev.converge.pekko.feed.FeedPlace;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.feed.FeedGoneException;
+import dev.converge.pekko.feed.FeedPlace;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.journal.history.TimeSpan;
 import dev.converge.replica.wire.EventRecordCodec;

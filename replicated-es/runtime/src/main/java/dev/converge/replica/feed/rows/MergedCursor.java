@@ -1,11 +1,10 @@
 package dev.converge.replica.feed.rows;
 
-import dev.converge.pekko.feed.FeedCursor;
-import dev.converge.pekko.feed.FeedPlace;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.feed.FeedPlace;
 
 /**
  * A position in the merged feed. Its size does not depend on the number of logs.

@@ -1,9 +1,8 @@
 package dev.converge.replica.feed.rows;
 
-import dev.converge.pekko.feed.FeedPlace;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.feed.FeedPlace;
 import dev.converge.replica.feed.rows.EventIndex.Log;
 import dev.converge.replica.wire.LogRow;
 import java.util.Comparator;

@@ -1,11 +1,10 @@
 package dev.converge.replica.feed.rows;
 
-import dev.converge.pekko.feed.FeedCursor;
-
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.membership.Lineage;
+import dev.converge.pekko.feed.FeedCursor;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,11 +1,10 @@
 package dev.converge.replica.feed.rows;
 
-import dev.converge.pekko.feed.FeedCursor;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.internal.Sha256;
+import dev.converge.pekko.feed.FeedCursor;
 import java.util.Arrays;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;

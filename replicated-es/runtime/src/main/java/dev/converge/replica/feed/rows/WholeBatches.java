@@ -1,8 +1,7 @@
 package dev.converge.replica.feed.rows;
 
-import dev.converge.pekko.feed.FeedCursor;
-
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.replica.feed.rows.FinalRows.FinalRow;
 import dev.converge.replica.feed.rows.FinalRows.Page;
 import dev.converge.replica.wire.BatchMark;
@@ -36,14 +35,13 @@ public final class WholeBatches {
     if (!page.atEnd()) {
       return reader
           .apply(page.next())
-          .thenCompose(
-              next -> {
-                int count = countWithin(rows, next.rows());
-                Page longer = extended(page, next, count);
-                return count < next.rows().size() || (count == 0 && !next.atEnd())
-                    ? CompletableFuture.completedFuture(longer)
-                    : completed(from, longer, reader);
-              });
+          .thenCompose(next -> {
+            int count = countWithin(rows, next.rows());
+            Page longer = extended(page, next, count);
+            return count < next.rows().size() || (count == 0 && !next.atEnd())
+                ? CompletableFuture.completedFuture(longer)
+                : completed(from, longer, reader);
+          });
     }
     // Compaction removes only final rows, so what is missing then will never come.
     int size =

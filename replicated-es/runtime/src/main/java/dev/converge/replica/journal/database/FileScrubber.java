@@ -1,7 +1,7 @@
 package dev.converge.replica.journal.database;
 
-import dev.converge.replica.logging.Loggers;
 import dev.converge.entity.internal.platform.DurableFiles;
+import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.threads.SerialExecutor;
 import java.io.IOException;
 import java.io.RandomAccessFile;

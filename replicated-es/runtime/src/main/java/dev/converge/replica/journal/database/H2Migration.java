@@ -1,8 +1,8 @@
 package dev.converge.replica.journal.database;
 
+import dev.converge.entity.internal.platform.DurableFiles;
 import dev.converge.replica.journal.database.Backend.Schema;
 import dev.converge.replica.logging.Loggers;
-import dev.converge.entity.internal.platform.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

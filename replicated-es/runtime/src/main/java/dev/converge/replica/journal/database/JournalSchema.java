@@ -35,7 +35,8 @@ public final class JournalSchema {
 
   private static final String VERSIONS =
       """
-      CREATE TABLE IF NOT EXISTS "converge_schema" ("version" INTEGER PRIMARY KEY)""";
+      CREATE TABLE IF NOT EXISTS "converge_schema" ("version" INTEGER PRIMARY KEY)\
+      """;
 
   private static final Pattern NAME = Pattern.compile("CREATE TABLE IF NOT EXISTS \"(\\w+)\"");
 
@@ -54,7 +55,8 @@ public final class JournalSchema {
           "hlc" BIGINT,
           "after" %s,
           "crc" INTEGER,
-          "event_payload" %s NOT NULL)"""
+          "event_payload" %s NOT NULL)\
+        """
             .formatted(types.rowKey(), types.persistenceId(), types.shortBinary(), types.binary()),
         """
         CREATE TABLE IF NOT EXISTS "entity_run" (
@@ -62,7 +64,8 @@ public final class JournalSchema {
           "first_position" BIGINT NOT NULL,
           "positions" %s NOT NULL,
           "crc" INTEGER NOT NULL,
-          PRIMARY KEY ("persistence_id", "first_position"))"""
+          PRIMARY KEY ("persistence_id", "first_position"))\
+        """
             .formatted(types.persistenceId(), types.binary()),
         """
         CREATE TABLE IF NOT EXISTS "message_log" (
@@ -76,10 +79,12 @@ public final class JournalSchema {
           "adapter_manifest" VARCHAR(255),
           "writer" VARCHAR(255),
           "write_timestamp" BIGINT,
-          PRIMARY KEY ("persistence_id", "sequence_number"))"""
+          PRIMARY KEY ("persistence_id", "sequence_number"))\
+        """
             .formatted(types.persistenceId(), types.binary()),
         """
-        CREATE UNIQUE INDEX IF NOT EXISTS "event_log_lsn" ON "event_log" ("origin", "lsn")""",
+        CREATE UNIQUE INDEX IF NOT EXISTS "event_log_lsn" ON "event_log" ("origin", "lsn")\
+        """,
         """
         CREATE TABLE IF NOT EXISTS "log_head" (
           "id" INTEGER PRIMARY KEY,
@@ -88,15 +93,18 @@ public final class JournalSchema {
           "next_position" BIGINT NOT NULL,
           "next_lsn" BIGINT NOT NULL,
           "promise" BIGINT NOT NULL,
-          "indexed_to" BIGINT DEFAULT 0 NOT NULL)""",
+          "indexed_to" BIGINT DEFAULT 0 NOT NULL)\
+        """,
         """
         CREATE TABLE IF NOT EXISTS "log_held" (
           "origin" INTEGER PRIMARY KEY,
-          "next_lsn" BIGINT NOT NULL)""",
+          "next_lsn" BIGINT NOT NULL)\
+        """,
         """
         CREATE TABLE IF NOT EXISTS "log_compacted" (
           "origin" INTEGER PRIMARY KEY,
-          "full_from" BIGINT NOT NULL)""",
+          "full_from" BIGINT NOT NULL)\
+        """,
         """
         CREATE TABLE IF NOT EXISTS "snapshot" (
           "persistence_id" %s NOT NULL,
@@ -106,7 +114,8 @@ public final class JournalSchema {
           "snapshot_ser_manifest" VARCHAR NOT NULL,
           "snapshot_payload" %s NOT NULL,
           "crc" INTEGER,
-          PRIMARY KEY ("persistence_id", "sequence_number"))"""
+          PRIMARY KEY ("persistence_id", "sequence_number"))\
+        """
             .formatted(types.persistenceId(), types.binary()),
         """
         CREATE TABLE IF NOT EXISTS "history_mark" (
@@ -116,18 +125,21 @@ public final class JournalSchema {
           "dots" VARCHAR NOT NULL,
           "content" %s NOT NULL,
           "crc" INTEGER NOT NULL,
-          PRIMARY KEY ("persistence_id", "events"))"""
+          PRIMARY KEY ("persistence_id", "events"))\
+        """
             .formatted(types.persistenceId(), types.binary()),
         """
         CREATE TABLE IF NOT EXISTS "erased_entity" (
           "persistence_id" %s PRIMARY KEY,
           "record" %s,
-          "stage" SMALLINT NOT NULL)"""
+          "stage" SMALLINT NOT NULL)\
+        """
             .formatted(types.persistenceId(), types.binary()),
         """
         CREATE TABLE IF NOT EXISTS "converge_state" (
           "name" VARCHAR(255) PRIMARY KEY,
-          "content" %s NOT NULL)"""
+          "content" %s NOT NULL)\
+        """
             .formatted(types.binary()),
         """
         CREATE TABLE IF NOT EXISTS "converge_replica" (
@@ -135,7 +147,8 @@ public final class JournalSchema {
           "incarnation" BIGINT NOT NULL,
           "own" BOOLEAN NOT NULL,
           "number" INTEGER,
-          PRIMARY KEY ("name", "incarnation"))""");
+          PRIMARY KEY ("name", "incarnation"))\
+        """);
   }
 
   /** Returns the names of all tables. */

@@ -116,10 +116,9 @@ public record ExportedPage(
     return new ExportCodec.Page(
         rows.stream().map(one -> one.row).toList(),
         snapshots.stream()
-            .map(
-                one ->
-                    dev.converge.replica.journal.row.Snapshot.ofEntity(
-                        one.persistenceId(), one.position(), now, one.bytes()))
+            .map(one ->
+                dev.converge.replica.journal.row.Snapshot.ofEntity(
+                    one.persistenceId(), one.position(), now, one.bytes()))
             .toList(),
         fullFrom);
   }

@@ -1,7 +1,7 @@
 package dev.converge.replica.journal.index;
 
-import dev.converge.replica.journal.database.Statements;
 import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.replica.journal.database.Statements;
 import dev.converge.replica.wire.EventOrder;
 import dev.converge.replica.wire.EventRecordCodec;
 import java.sql.Connection;
@@ -235,23 +235,22 @@ public final class ErasedEntities {
     if (erasing.isEmpty()) {
       return;
     }
-    erasing.forEach(
-        (key, record) -> {
-          if (record != null) {
-            cache(key, record);
-            withoutRecord.remove(key);
-          } else if (!contains(key)) {
-            withoutRecord.add(key);
-          }
-          if (!contains(key)) {
-            // In this order, under the lock that the eraser takes to list them: it must read rows
-            // without contents, and nobody may see the entity erased with nothing left to do.
-            synchronized (decided) {
-              decided.add(key);
-              all.add(key);
-            }
-          }
-        });
+    erasing.forEach((key, record) -> {
+      if (record != null) {
+        cache(key, record);
+        withoutRecord.remove(key);
+      } else if (!contains(key)) {
+        withoutRecord.add(key);
+      }
+      if (!contains(key)) {
+        // In this order, under the lock that the eraser takes to list them: it must read rows
+        // without contents, and nobody may see the entity erased with nothing left to do.
+        synchronized (decided) {
+          decided.add(key);
+          all.add(key);
+        }
+      }
+    });
     listener.run();
   }
 

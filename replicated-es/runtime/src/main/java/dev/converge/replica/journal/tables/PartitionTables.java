@@ -36,12 +36,11 @@ public final class PartitionTables implements TableAccess {
       throws SQLException {
     connections = journal.connections();
     previousOwner =
-        transaction(
-            connection -> {
-              Statements.execute(connection, ddl.apply(connections.backend().types()));
-              Statements.execute(connection, List.of(TablesOwner.TABLE));
-              return owner.claim(connection);
-            });
+        transaction(connection -> {
+          Statements.execute(connection, ddl.apply(connections.backend().types()));
+          Statements.execute(connection, List.of(TablesOwner.TABLE));
+          return owner.claim(connection);
+        });
     journal.countTableCommits(owner::commits);
   }
 
@@ -84,11 +83,10 @@ public final class PartitionTables implements TableAccess {
 
   @Override
   public <T> T readAll(Tables.Work<T> work) throws SQLException {
-    return read(
-        connection -> {
-          connections.backend().unlimited(connection);
-          return work.run(connection);
-        });
+    return read(connection -> {
+      connections.backend().unlimited(connection);
+      return work.run(connection);
+    });
   }
 
   private <T> T read(Tables.Work<T> work) throws SQLException {
@@ -98,11 +96,10 @@ public final class PartitionTables implements TableAccess {
   @Override
   public boolean takeLost(boolean isAsked) throws SQLException {
     if (isAsked) {
-      read(
-          connection -> {
-            owner.look(connection);
-            return true;
-          });
+      read(connection -> {
+        owner.look(connection);
+        return true;
+      });
     }
     return owner.takeLost();
   }

@@ -4,9 +4,7 @@ import dev.converge.replica.journal.Tables;
 import java.sql.SQLException;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Transactions on tables beside the journal. Thread-safe; every method blocks on the database.
- */
+/** Transactions on tables beside the journal. Thread-safe; every method blocks on the database. */
 public interface TableAccess extends AutoCloseable {
   /** Returns the access to tables with connections of their own, which closing it closes. */
   static TableAccess of(Tables tables) {

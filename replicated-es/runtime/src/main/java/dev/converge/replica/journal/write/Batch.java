@@ -2,11 +2,11 @@ package dev.converge.replica.journal.write;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.membership.Lineage;
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.journal.index.ErasedEntities;
 import dev.converge.replica.journal.row.PositionedRow;
 import dev.converge.replica.journal.row.RowKind;
 import dev.converge.replica.journal.row.Snapshot;
-import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.wire.Erased;
 import java.sql.Connection;
 import java.sql.SQLException;

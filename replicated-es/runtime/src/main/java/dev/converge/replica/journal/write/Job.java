@@ -260,14 +260,13 @@ public interface Job {
     @SuppressWarnings("NullAway") // null is the only value of Void
     public Runnable plan(Batch batch) {
       if (!batch.isErased(persistenceId)) {
-        batch.also(
-            connection -> {
-              SnapshotSql.deleteOfEntity(connection, persistenceId);
-              MarkSql.erase(connection, persistenceId);
-              if (snapshot.isPresent()) {
-                SnapshotSql.save(connection, snapshot.get());
-              }
-            });
+        batch.also(connection -> {
+          SnapshotSql.deleteOfEntity(connection, persistenceId);
+          MarkSql.erase(connection, persistenceId);
+          if (snapshot.isPresent()) {
+            SnapshotSql.save(connection, snapshot.get());
+          }
+        });
       }
       return () -> done.complete(null);
     }

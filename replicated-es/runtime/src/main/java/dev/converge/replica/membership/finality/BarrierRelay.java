@@ -1,10 +1,9 @@
 package dev.converge.replica.membership.finality;
 
-import dev.converge.replica.membership.state.MembershipContext;
-import dev.converge.replica.membership.state.MembershipException;
-
 import dev.converge.replica.membership.codec.VersionedReader;
 import dev.converge.replica.membership.codec.VersionedWriter;
+import dev.converge.replica.membership.state.MembershipContext;
+import dev.converge.replica.membership.state.MembershipException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -73,10 +72,9 @@ public final class BarrierRelay {
                 .map(relay -> context.link.ask(relay, TOPIC, bytes, LIMIT))
                 .map(response -> response.thenApply(first::complete).toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
-        .whenComplete(
-            (_, _) ->
-                first.completeExceptionally(
-                    new MembershipException(request.target + " is unreachable")));
+        .whenComplete((_, _) ->
+            first.completeExceptionally(
+                new MembershipException(request.target + " is unreachable")));
     return first;
   }
 }

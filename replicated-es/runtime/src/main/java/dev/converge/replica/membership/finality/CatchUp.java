@@ -1,12 +1,11 @@
 package dev.converge.replica.membership.finality;
 
-import dev.converge.replica.membership.state.MajorityReads;
-import dev.converge.replica.membership.state.MembershipContext;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.membership.ReplicaSet;
 import dev.converge.entity.internal.types.WireException;
+import dev.converge.replica.membership.state.MajorityReads;
+import dev.converge.replica.membership.state.MembershipContext;
 import java.time.Duration;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;

@@ -1,11 +1,10 @@
 package dev.converge.replica.membership.finality;
 
-import dev.converge.replica.membership.state.MembershipContext;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.replica.membership.codec.VersionedReader;
 import dev.converge.replica.membership.codec.VersionedWriter;
+import dev.converge.replica.membership.state.MembershipContext;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -80,16 +79,15 @@ public final class FinalityRequests {
   public void await(HybridTimestamp time) {
     awaited.accumulateAndGet(time.packed(), Math::max);
     if (!isSignalled.getAndSet(true)) {
-      context.run(
-          () -> {
-            isSignalled.set(false);
-            if (awaited.get() <= asked.packed()) {
-              context.link.hurry();
-            } else if (!isPaused || reached.compareTo(asked) >= 0) {
-              isPaused = false;
-              request();
-            }
-          });
+      context.run(() -> {
+        isSignalled.set(false);
+        if (awaited.get() <= asked.packed()) {
+          context.link.hurry();
+        } else if (!isPaused || reached.compareTo(asked) >= 0) {
+          isPaused = false;
+          request();
+        }
+      });
     }
   }
 

@@ -1,14 +1,13 @@
 package dev.converge.replica.membership.finality;
 
-import dev.converge.replica.membership.state.MembershipContext;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.membership.frontier.LogSummary;
 import dev.converge.replica.membership.frontier.StableHistory;
-import dev.converge.entity.internal.types.WireException;
+import dev.converge.replica.membership.state.MembershipContext;
 import dev.converge.replica.wire.LogEntry;
 import java.time.Duration;
 import java.util.Map;

@@ -1,8 +1,5 @@
 package dev.converge.replica.membership.finality;
 
-import dev.converge.replica.membership.state.Epochs;
-import dev.converge.replica.membership.state.MembershipContext;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
@@ -11,6 +8,8 @@ import dev.converge.replica.membership.frontier.Frontiers;
 import dev.converge.replica.membership.frontier.LogSummary;
 import dev.converge.replica.membership.frontier.OpenEvents;
 import dev.converge.replica.membership.frontier.RelayedWatermarks;
+import dev.converge.replica.membership.state.Epochs;
+import dev.converge.replica.membership.state.MembershipContext;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
 import java.util.List;
@@ -100,13 +99,12 @@ public final class LogProgress {
   public void reported(
       ReplicaId from, long epoch, VersionVector held, Map<ReplicaId, Promise> peerWatermarks) {
     frontiers.confirmed(from, epoch, held);
-    peerWatermarks.forEach(
-        (replica, promise) -> {
-          if (!replica.equals(context.self())) {
-            relayed.add(replica, promise, applied);
-            frontiers.addWatermark(replica, promise);
-          }
-        });
+    peerWatermarks.forEach((replica, promise) -> {
+      if (!replica.equals(context.self())) {
+        relayed.add(replica, promise, applied);
+        frontiers.addWatermark(replica, promise);
+      }
+    });
   }
 
   /** Returns the rows whose meaning is known here, {origin → LSN}; the journal may be ahead. */

@@ -1,17 +1,16 @@
 package dev.converge.replica.membership.finality;
 
-import dev.converge.replica.membership.state.Epochs;
-import dev.converge.replica.membership.state.MembershipContext;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.internal.membership.JoinRecord;
 import dev.converge.engine.internal.membership.MembershipInput;
 import dev.converge.engine.internal.membership.MembershipMessage;
+import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.membership.frontier.Frontiers;
 import dev.converge.replica.membership.frontier.LogSummary;
-import dev.converge.entity.internal.types.EventRecord;
-import dev.converge.entity.internal.types.WireException;
+import dev.converge.replica.membership.state.Epochs;
+import dev.converge.replica.membership.state.MembershipContext;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;

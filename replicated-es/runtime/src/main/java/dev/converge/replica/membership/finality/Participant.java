@@ -1,8 +1,7 @@
 package dev.converge.replica.membership.finality;
 
-import dev.converge.replica.membership.state.Epochs;
-
 import dev.converge.engine.internal.membership.ReplicaSet;
+import dev.converge.replica.membership.state.Epochs;
 
 /** A member of a replica set, as the reads and requests that depend on finality see it. */
 public interface Participant {

@@ -1,13 +1,12 @@
 package dev.converge.replica.membership.finality;
 
-import dev.converge.replica.membership.state.MajorityReads;
-import dev.converge.replica.membership.state.MembershipContext;
-import dev.converge.replica.membership.state.MembershipException;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.replica.membership.codec.VersionedReader;
 import dev.converge.replica.membership.codec.VersionedWriter;
+import dev.converge.replica.membership.state.MajorityReads;
+import dev.converge.replica.membership.state.MembershipContext;
+import dev.converge.replica.membership.state.MembershipException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -35,11 +34,10 @@ public final class ReadBarrier {
   public ReadBarrier(MembershipContext context, Supplier<@Nullable Participant> member) {
     this.context = context;
     this.member = member;
-    context.atEnd(
-        () -> {
-          end(current);
-          end(take());
-        });
+    context.atEnd(() -> {
+      end(current);
+      end(take());
+    });
   }
 
   private static void end(@Nullable CompletableFuture<?> round) {

@@ -1,9 +1,8 @@
 package dev.converge.replica.membership.finality;
 
-import dev.converge.replica.membership.state.MembershipContext;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.membership.state.MembershipContext;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

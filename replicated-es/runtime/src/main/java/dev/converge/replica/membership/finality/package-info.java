@@ -1,6 +1,4 @@
-/**
- * Publishes watermarks and floors, and lets reads and writes wait for the other members.
- */
+/** Publishes watermarks and floors, and lets reads and writes wait for the other members. */
 @NullMarked
 package dev.converge.replica.membership.finality;
 

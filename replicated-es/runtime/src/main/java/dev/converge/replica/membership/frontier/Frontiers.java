@@ -70,18 +70,16 @@ public final class Frontiers {
   }
 
   public void received(VersionVector held) {
-    held.forEach(
-        (origin, lsn) -> {
-          if (members.isKnown(origin)) {
-            members.received(origin, lsn);
-          }
-        });
-    cutOffs.forEach(
-        (replica, cutOff) -> {
-          if (held.get(replica) >= cutOff) {
-            floors.retire(replica);
-          }
-        });
+    held.forEach((origin, lsn) -> {
+      if (members.isKnown(origin)) {
+        members.received(origin, lsn);
+      }
+    });
+    cutOffs.forEach((replica, cutOff) -> {
+      if (held.get(replica) >= cutOff) {
+        floors.retire(replica);
+      }
+    });
   }
 
   public void addWatermark(ReplicaId replica, Promise promise) {

@@ -23,11 +23,10 @@ public record PendingTails(Map<ReplicaId, Long> cutOffs) {
     Map<ReplicaId, Long> pending = new TreeMap<>(roster.cutOffs());
     pending
         .keySet()
-        .removeIf(
-            closed ->
-                summary.hasFloorAfter(closed)
-                    || !hasSameName(closed, roster.set().members().ceiling(closed))
-                    || !roster.wasSuspended(closed));
+        .removeIf(closed ->
+            summary.hasFloorAfter(closed)
+                || !hasSameName(closed, roster.set().members().ceiling(closed))
+                || !roster.wasSuspended(closed));
     return new PendingTails(pending);
   }
 

@@ -59,9 +59,8 @@ public final class RelayedWatermarks {
    */
   public Map<ReplicaId, Promise> newest() {
     Map<ReplicaId, Promise> all = new TreeMap<>(relayed);
-    newest.forEach(
-        (replica, promise) ->
-            all.merge(replica, promise, (a, b) -> a.time().compareTo(b.time()) >= 0 ? a : b));
+    newest.forEach((replica, promise) ->
+        all.merge(replica, promise, (a, b) -> a.time().compareTo(b.time()) >= 0 ? a : b));
     return all;
   }
 }

@@ -1,10 +1,5 @@
 package dev.converge.replica.membership.join;
 
-import dev.converge.replica.membership.state.Epochs;
-import dev.converge.replica.membership.state.MembershipContext;
-import dev.converge.replica.membership.state.MembershipException;
-import dev.converge.replica.membership.state.Proposals;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.membership.Change;
@@ -20,6 +15,10 @@ import dev.converge.replica.membership.codec.JoinCodec;
 import dev.converge.replica.membership.codec.JoinCodec.Response;
 import dev.converge.replica.membership.codec.MembershipCodec;
 import dev.converge.replica.membership.frontier.LogSummary;
+import dev.converge.replica.membership.state.Epochs;
+import dev.converge.replica.membership.state.MembershipContext;
+import dev.converge.replica.membership.state.MembershipException;
+import dev.converge.replica.membership.state.Proposals;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
 import java.util.ArrayList;
@@ -195,12 +194,11 @@ public final class Admissions {
 
   private static CompletionStage<LogRow> writeRecord(
       MembershipContext context, EpochChange change, Function<JoinRecord, byte[]> encode) {
-    return context.log.append(
-        (promise, held) -> {
-          context.clock.observe(promise.time());
-          return new LogEntry.Join(
-              encode.apply(JoinRecord.write(change, promise, context.clock.now(), held)));
-        });
+    return context.log.append((promise, held) -> {
+      context.clock.observe(promise.time());
+      return new LogEntry.Join(
+          encode.apply(JoinRecord.write(change, promise, context.clock.now(), held)));
+    });
   }
 
   /** Returns a page of the journal for an admitted or suspended replica. */
@@ -212,14 +210,13 @@ public final class Admissions {
     }
     byte[] cursor = JoinCodec.readCursor(request);
     int bytes = pageSizes.next(joiner, cursor.length == 0, context.nanos());
-    context.blocking(
-        () -> {
-          try {
-            response.complete(JoinCodec.page(context.log.exportPage(cursor, bytes)));
-          } catch (RuntimeException e) {
-            response.completeExceptionally(e);
-          }
-        });
+    context.blocking(() -> {
+      try {
+        response.complete(JoinCodec.page(context.log.exportPage(cursor, bytes)));
+      } catch (RuntimeException e) {
+        response.completeExceptionally(e);
+      }
+    });
     return response;
   }
 

@@ -1,10 +1,9 @@
 package dev.converge.replica.membership.join;
 
-import dev.converge.replica.membership.state.Epochs;
-import dev.converge.replica.membership.state.MembershipContext;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.replica.membership.state.Epochs;
+import dev.converge.replica.membership.state.MembershipContext;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,10 +1,5 @@
 package dev.converge.replica.membership.join;
 
-import dev.converge.replica.membership.state.Bootstrap;
-import dev.converge.replica.membership.state.Epochs;
-import dev.converge.replica.membership.state.MembershipContext;
-import dev.converge.replica.membership.state.Peers;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.internal.membership.Membership;
 import dev.converge.engine.internal.membership.ReplicaSet;
@@ -12,6 +7,10 @@ import dev.converge.engine.internal.membership.Step;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.membership.codec.MembershipCodec;
 import dev.converge.replica.membership.codec.NodeDescription;
+import dev.converge.replica.membership.state.Bootstrap;
+import dev.converge.replica.membership.state.Epochs;
+import dev.converge.replica.membership.state.MembershipContext;
+import dev.converge.replica.membership.state.Peers;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -111,8 +110,7 @@ public final class BootstrapDriver {
     } else if (after.equals(before)) {
       carryOut(step);
     } else {
-      context.then(
-          context.log.putState(STATE, after.encode()), _ -> carryOut(step), this::failed);
+      context.then(context.log.putState(STATE, after.encode()), _ -> carryOut(step), this::failed);
     }
   }
 

@@ -1,16 +1,11 @@
 package dev.converge.replica.membership.join;
 
-import dev.converge.replica.membership.state.Epochs;
-import dev.converge.replica.membership.state.MembershipContext;
-import dev.converge.replica.membership.state.MembershipException;
-import dev.converge.replica.membership.state.PeerSets;
-import dev.converge.replica.membership.state.SetName;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.membership.EpochHistory;
 import dev.converge.engine.internal.membership.JoinRecord;
 import dev.converge.engine.internal.membership.Membership;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.logging.Loggers;
@@ -18,7 +13,11 @@ import dev.converge.replica.membership.codec.JoinCodec;
 import dev.converge.replica.membership.codec.JoinCodec.Response;
 import dev.converge.replica.membership.codec.MembershipCodec;
 import dev.converge.replica.membership.frontier.LogSummary;
-import dev.converge.entity.internal.types.WireException;
+import dev.converge.replica.membership.state.Epochs;
+import dev.converge.replica.membership.state.MembershipContext;
+import dev.converge.replica.membership.state.MembershipException;
+import dev.converge.replica.membership.state.PeerSets;
+import dev.converge.replica.membership.state.SetName;
 import dev.converge.replica.wire.LogRow;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -139,33 +138,29 @@ public final class Joining {
     if (formerLogs.isEmpty() || wait.held().covers(wait.base())) {
       return;
     }
-    context.blocking(
-        () -> {
-          List<LogRow> rows = new ArrayList<>();
-          for (ReplicaLog formerLog : formerLogs) {
-            wait.base()
-                .forEach(
-                    (origin, lsn) -> {
-                      long from = wait.held().get(origin);
-                      if (lsn > from && formerLog.held().get(origin) > from) {
-                        rows.addAll(
-                            formerLog.log(origin, from, MAX_ROWS, context.settings.pageBytes()));
-                      }
-                    });
-          }
-          if (!rows.isEmpty()) {
-            context.run(
-                () ->
-                    context.then(
-                        context.link.ask(peer, JoinCodec.FORMER, JoinCodec.rows(rows), LIMIT),
-                        _ -> LOG.info("{} accepted the rows of a former incarnation", peer),
-                        error ->
-                            LOG.info(
-                                "{} did not accept the rows of a former incarnation: {}",
-                                peer,
-                                error.toString())));
-          }
-        });
+    context.blocking(() -> {
+      List<LogRow> rows = new ArrayList<>();
+      for (ReplicaLog formerLog : formerLogs) {
+        wait.base()
+            .forEach((origin, lsn) -> {
+              long from = wait.held().get(origin);
+              if (lsn > from && formerLog.held().get(origin) > from) {
+                rows.addAll(formerLog.log(origin, from, MAX_ROWS, context.settings.pageBytes()));
+              }
+            });
+      }
+      if (!rows.isEmpty()) {
+        context.run(() ->
+            context.then(
+                context.link.ask(peer, JoinCodec.FORMER, JoinCodec.rows(rows), LIMIT),
+                _ -> LOG.info("{} accepted the rows of a former incarnation", peer),
+                error ->
+                    LOG.info(
+                        "{} did not accept the rows of a former incarnation: {}",
+                        peer,
+                        error.toString())));
+      }
+    });
   }
 
   private void admitted(String peer, Response.Admitted admitted) {
@@ -221,20 +216,17 @@ public final class Joining {
   }
 
   private void joined(JoinRecord record, Membership.Durable membership) {
-    context.blocking(
-        () -> {
-          LogSummary summary = new LogSummary();
-          try {
-            summary.load(context.log);
-          } catch (JournalException | WireException e) {
-            LOG.warn("cannot read the copied data yet: {}", e.toString());
-            context.run(
-                () ->
-                    context.later(
-                        context.settings.retryInterval(), () -> joined(record, membership)));
-            return;
-          }
-          context.run(() -> listener.joined(record, membership, summary));
-        });
+    context.blocking(() -> {
+      LogSummary summary = new LogSummary();
+      try {
+        summary.load(context.log);
+      } catch (JournalException | WireException e) {
+        LOG.warn("cannot read the copied data yet: {}", e.toString());
+        context.run(() ->
+            context.later(context.settings.retryInterval(), () -> joined(record, membership)));
+        return;
+      }
+      context.run(() -> listener.joined(record, membership, summary));
+    });
   }
 }

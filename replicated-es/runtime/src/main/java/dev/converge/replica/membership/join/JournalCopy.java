@@ -1,11 +1,10 @@
 package dev.converge.replica.membership.join;
 
-import dev.converge.replica.membership.state.MembershipContext;
-import dev.converge.replica.membership.state.MembershipException;
-
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.membership.codec.JoinCodec;
+import dev.converge.replica.membership.state.MembershipContext;
+import dev.converge.replica.membership.state.MembershipException;
 import dev.converge.replica.threads.Failures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

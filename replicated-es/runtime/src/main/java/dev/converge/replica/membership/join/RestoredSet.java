@@ -1,12 +1,11 @@
 package dev.converge.replica.membership.join;
 
-import dev.converge.replica.membership.state.Epochs;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.membership.Membership;
 import dev.converge.replica.journal.history.ExportedPage;
 import dev.converge.replica.membership.codec.MembershipCodec;
+import dev.converge.replica.membership.state.Epochs;
 import dev.converge.replica.wire.Forms;
 import java.util.Map;
 import java.util.TreeMap;

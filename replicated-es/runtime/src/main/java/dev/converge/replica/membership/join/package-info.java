@@ -1,6 +1,4 @@
-/**
- * Forms a replica set, admits a new member, and copies the journal to it.
- */
+/** Forms a replica set, admits a new member, and copies the journal to it. */
 @NullMarked
 package dev.converge.replica.membership.join;
 

@@ -1,13 +1,12 @@
 package dev.converge.replica.membership.loss;
 
-import dev.converge.replica.membership.state.Epochs;
-import dev.converge.replica.membership.state.SetName;
-
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.internal.membership.EpochChange;
 import dev.converge.engine.internal.membership.Membership;
 import dev.converge.replica.journal.ReplicaLog;
+import dev.converge.replica.membership.state.Epochs;
+import dev.converge.replica.membership.state.SetName;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -51,26 +50,25 @@ record FormerJournal(long after, long givenUpUntilMillis, List<String> doubts) {
     Map<ReplicaId, Long> cutOffs = set.roster().cutOffs();
     former
         .held()
-        .forEach(
-            (origin, end) -> {
-              if (origin.equals(former.self()) || recovered.contains(origin)) {
-                return; // it is recovered
-              }
-              LogCopies log = new LogCopies(former, present, origin);
-              long common = Math.min(end, cutOffs.getOrDefault(origin, present.held().get(origin)));
-              long same = log.sameUpTo(common);
-              // Within a set, the tails of other nodes return with those nodes. That does not hold
-              // for a branch or an incarnation that the members lost when they were restored.
-              boolean isOrphan =
-                  hasMoved
-                      || same < common
-                      || (cutOffs.containsKey(origin)
-                          ? origin.name().equals(former.self().name())
-                          : !set.set().contains(origin));
-              if (isOrphan && log.mayHaveEventAfter(same)) {
-                others.put(origin, log.rowsAfter(same));
-              }
-            });
+        .forEach((origin, end) -> {
+          if (origin.equals(former.self()) || recovered.contains(origin)) {
+            return; // it is recovered
+          }
+          LogCopies log = new LogCopies(former, present, origin);
+          long common = Math.min(end, cutOffs.getOrDefault(origin, present.held().get(origin)));
+          long same = log.sameUpTo(common);
+          // Within a set, the tails of other nodes return with those nodes. That does not hold
+          // for a branch or an incarnation that the members lost when they were restored.
+          boolean isOrphan =
+              hasMoved
+                  || same < common
+                  || (cutOffs.containsKey(origin)
+                      ? origin.name().equals(former.self().name())
+                      : !set.set().contains(origin));
+          if (isOrphan && log.mayHaveEventAfter(same)) {
+            others.put(origin, log.rowsAfter(same));
+          }
+        });
     doubts.addAll(others.values());
     return new FormerJournal(after, -1, doubts);
   }

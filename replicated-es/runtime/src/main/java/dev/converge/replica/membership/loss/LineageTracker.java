@@ -1,13 +1,12 @@
 package dev.converge.replica.membership.loss;
 
-import dev.converge.replica.membership.state.MembershipContext;
-
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.membership.Lineage;
 import dev.converge.engine.internal.membership.Roster;
 import dev.converge.replica.membership.frontier.LogSummary;
+import dev.converge.replica.membership.state.MembershipContext;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -46,19 +45,18 @@ public final class LineageTracker {
     Map<ReplicaId, Lineage.Tail> tails = new HashMap<>(known.tails());
     lostTails
         .ends()
-        .forEach(
-            (log, end) -> {
-              // Nobody awaits the tail of a log that was retired without a suspension.
-              if (retired.contains(log)
-                  && summary.hasFloorAfter(log)
-                  && !tails.containsKey(log)
-                  && end > roster.cutOffs().getOrDefault(log, end)) {
-                Dot last = lastRowOfSuccessor(log, roster);
-                if (last != null && isRecovered.test(VersionVector.empty().with(log, end))) {
-                  tails.put(log, new Lineage.Tail(end, last));
-                }
-              }
-            });
+        .forEach((log, end) -> {
+          // Nobody awaits the tail of a log that was retired without a suspension.
+          if (retired.contains(log)
+              && summary.hasFloorAfter(log)
+              && !tails.containsKey(log)
+              && end > roster.cutOffs().getOrDefault(log, end)) {
+            Dot last = lastRowOfSuccessor(log, roster);
+            if (last != null && isRecovered.test(VersionVector.empty().with(log, end))) {
+              tails.put(log, new Lineage.Tail(end, last));
+            }
+          }
+        });
     if (!retired.equals(known.retired()) || tails.size() > known.tails().size()) {
       context.log.setLineage(new Lineage(known.starts(), retired, tails));
     }

@@ -1,10 +1,5 @@
 package dev.converge.replica.membership.loss;
 
-import dev.converge.replica.membership.state.MembershipContext;
-import dev.converge.replica.membership.state.Peers;
-import dev.converge.replica.membership.state.ReplicasStatus;
-import dev.converge.replica.membership.state.SharedValue;
-
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
@@ -13,6 +8,10 @@ import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.membership.codec.VersionedReader;
 import dev.converge.replica.membership.codec.VersionedWriter;
+import dev.converge.replica.membership.state.MembershipContext;
+import dev.converge.replica.membership.state.Peers;
+import dev.converge.replica.membership.state.ReplicasStatus;
+import dev.converge.replica.membership.state.SharedValue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,18 +1,17 @@
 package dev.converge.replica.membership.loss;
 
-import dev.converge.replica.membership.state.MembershipContext;
-import dev.converge.replica.membership.state.ReplicasStatus;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.membership.EpochChange;
 import dev.converge.engine.internal.membership.Membership;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.membership.codec.VersionedReader;
 import dev.converge.replica.membership.codec.VersionedWriter;
 import dev.converge.replica.membership.frontier.PendingTails;
-import dev.converge.entity.internal.types.Keys;
+import dev.converge.replica.membership.state.MembershipContext;
+import dev.converge.replica.membership.state.ReplicasStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -190,21 +189,20 @@ public final class LostEventRecovery {
   /** Describes the entities whose writes cannot be recovered. */
   public List<String> alarms() {
     List<String> alarms = new ArrayList<>();
-    blocked.forEach(
-        (former, entities) -> {
-          for (BlockedEntity it : entities.subList(0, Math.min(MAX_ALARMS, entities.size()))) {
-            alarms.add(
-                ReplicasStatus.UNRECOVERED
-                    + "%s that only %s has: %s; the node retries until the cause is fixed or that attic is deleted"
-                        .formatted(Keys.shown(it.key()), former.self(), it.cause()));
-          }
-          if (entities.size() > MAX_ALARMS) {
-            alarms.add(
-                ReplicasStatus.UNRECOVERED
-                    + "%s more entities that only %s has"
-                        .formatted(entities.size() - MAX_ALARMS, former.self()));
-          }
-        });
+    blocked.forEach((former, entities) -> {
+      for (BlockedEntity it : entities.subList(0, Math.min(MAX_ALARMS, entities.size()))) {
+        alarms.add(
+            ReplicasStatus.UNRECOVERED
+                + "%s that only %s has: %s; the node retries until the cause is fixed or that attic is deleted"
+                    .formatted(Keys.shown(it.key()), former.self(), it.cause()));
+      }
+      if (entities.size() > MAX_ALARMS) {
+        alarms.add(
+            ReplicasStatus.UNRECOVERED
+                + "%s more entities that only %s has"
+                    .formatted(entities.size() - MAX_ALARMS, former.self()));
+      }
+    });
     doubts.forEach((former, doubt) -> alarms.add(describe(former, doubt)));
     missing.forEach((former, rows) -> alarms.add(describe(former, rows)));
     return alarms;
@@ -352,17 +350,15 @@ public final class LostEventRecovery {
    * @param everybodyHas the positions that every member has stored: {origin → LSN}
    */
   public void settle(VersionVector everybodyHas) {
-    recovered.removeIf(
-        former -> {
-          EpochChange end = membership.get().retirementOf(former.self());
-          boolean isDone =
-              !doubts.containsKey(former.self())
-                  && (end == null || everybodyHas.covers(end.base()));
-          if (isDone) {
-            release(former, FIRST_WAIT);
-          }
-          return isDone;
-        });
+    recovered.removeIf(former -> {
+      EpochChange end = membership.get().retirementOf(former.self());
+      boolean isDone =
+          !doubts.containsKey(former.self()) && (end == null || everybodyHas.covers(end.base()));
+      if (isDone) {
+        release(former, FIRST_WAIT);
+      }
+      return isDone;
+    });
   }
 
   /** Waits until the members have the other nodes' events too, with fewer and fewer checks. */

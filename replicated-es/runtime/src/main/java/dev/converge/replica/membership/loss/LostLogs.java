@@ -1,8 +1,5 @@
 package dev.converge.replica.membership.loss;
 
-import dev.converge.replica.membership.state.MembershipContext;
-import dev.converge.replica.membership.state.SharedValue;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.membership.Membership;
@@ -11,6 +8,8 @@ import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.membership.codec.VersionedReader;
 import dev.converge.replica.membership.codec.VersionedWriter;
+import dev.converge.replica.membership.state.MembershipContext;
+import dev.converge.replica.membership.state.SharedValue;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,14 +1,13 @@
 package dev.converge.replica.membership.loss;
 
-import dev.converge.replica.membership.state.MembershipContext;
-import dev.converge.replica.membership.state.SharedValue;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.membership.Membership;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.membership.codec.VersionedReader;
 import dev.converge.replica.membership.codec.VersionedWriter;
+import dev.converge.replica.membership.state.MembershipContext;
+import dev.converge.replica.membership.state.SharedValue;
 import dev.converge.replica.wire.PublicIncarnations;
 import java.util.Comparator;
 import java.util.List;

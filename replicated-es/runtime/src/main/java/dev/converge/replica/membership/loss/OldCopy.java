@@ -1,14 +1,13 @@
 package dev.converge.replica.membership.loss;
 
-import dev.converge.replica.membership.state.MajorityReads;
-import dev.converge.replica.membership.state.MembershipContext;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.internal.membership.LifecycleInput;
 import dev.converge.engine.internal.membership.Quorum;
 import dev.converge.engine.internal.membership.ReplicaSet;
-import dev.converge.replica.logging.Loggers;
 import dev.converge.entity.internal.types.WireException;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.membership.state.MajorityReads;
+import dev.converge.replica.membership.state.MembershipContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,5 @@
 package dev.converge.replica.membership.loss;
 
-import dev.converge.replica.membership.state.Epochs;
-import dev.converge.replica.membership.state.MajorityReads;
-import dev.converge.replica.membership.state.MembershipContext;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
@@ -14,13 +10,16 @@ import dev.converge.engine.internal.membership.Membership;
 import dev.converge.engine.internal.membership.MembershipInput;
 import dev.converge.engine.internal.membership.ReplicaSet;
 import dev.converge.engine.internal.membership.Roster;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.membership.codec.MembershipCodec;
 import dev.converge.replica.membership.codec.VersionedReader;
 import dev.converge.replica.membership.codec.VersionedWriter;
 import dev.converge.replica.membership.frontier.LogSummary;
-import dev.converge.entity.internal.types.WireException;
+import dev.converge.replica.membership.state.Epochs;
+import dev.converge.replica.membership.state.MajorityReads;
+import dev.converge.replica.membership.state.MembershipContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.converge.replica.membership.loss;
 
-import dev.converge.replica.journal.DamagedRowException;
-import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.entity.internal.types.WireException;
+import dev.converge.replica.journal.DamagedRowException;
+import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.wire.BatchMark;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;

@@ -1,21 +1,20 @@
 package dev.converge.replica.membership.loss;
 
-import dev.converge.replica.membership.state.MembershipContext;
-
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.internal.membership.EventRecoveryPlan;
+import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.journal.DamagedRowException;
 import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.membership.loss.TailReader.Unit;
+import dev.converge.replica.membership.state.MembershipContext;
 import dev.converge.replica.replication.LostWrite;
 import dev.converge.replica.replication.LostWrite.Dependence;
 import dev.converge.replica.replication.UnrecoverableWriteException;
 import dev.converge.replica.threads.Failures;
-import dev.converge.entity.internal.types.EventRecord;
-import dev.converge.entity.internal.types.Keys;
 import dev.converge.replica.wire.Erased;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -249,19 +248,18 @@ final class TailWriter {
   private CompletionStage<Map<String, List<Dot>>> store(Unit unit) {
     List<LostWrite> parts = new ArrayList<>();
     unit.events()
-        .forEach(
-            (key, events) -> {
-              ReplicatedEvent<byte[]> first = events.get(0).event(events.get(0).payload());
-              OriginId name = EventRecoveryPlan.originOf(first);
-              parts.add(
-                  new LostWrite(
-                      key,
-                      planOf(key).fieldsOf(first, context.self(), isOfAnotherSet).isVoid()
-                          ? events.stream().map(it -> it.with(it.fields().voided())).toList()
-                          : events,
-                      unit.isBatch() ? name.request() : name,
-                      holds.containsKey(key) ? null : planOf(key).contextOf(first)));
-            });
+        .forEach((key, events) -> {
+          ReplicatedEvent<byte[]> first = events.get(0).event(events.get(0).payload());
+          OriginId name = EventRecoveryPlan.originOf(first);
+          parts.add(
+              new LostWrite(
+                  key,
+                  planOf(key).fieldsOf(first, context.self(), isOfAnotherSet).isVoid()
+                      ? events.stream().map(it -> it.with(it.fields().voided())).toList()
+                      : events,
+                  unit.isBatch() ? name.request() : name,
+                  holds.containsKey(key) ? null : planOf(key).contextOf(first)));
+        });
     if (unit.isBatch()) {
       return context.host.recover(parts);
     }

@@ -1,12 +1,11 @@
 package dev.converge.replica.membership.loss;
 
-import dev.converge.replica.membership.state.MembershipContext;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.membership.codec.VersionedReader;
 import dev.converge.replica.membership.codec.VersionedWriter;
+import dev.converge.replica.membership.state.MembershipContext;
 import org.slf4j.Logger;
 
 /**

@@ -1,6 +1,4 @@
-/**
- * Detects lost commits and forked logs, and recovers the events of a former incarnation.
- */
+/** Detects lost commits and forked logs, and recovers the events of a former incarnation. */
 @NullMarked
 package dev.converge.replica.membership.loss;
 

@@ -213,13 +213,12 @@ public record Bootstrap(
     }
     TreeSet<ReplicaId> members = new TreeSet<>();
     members.add(self);
-    configured.forEach(
-        name -> {
-          Peer peer = peers.get(name);
-          if (peer != null) {
-            members.add(peer.id());
-          }
-        });
+    configured.forEach(name -> {
+      Peer peer = peers.get(name);
+      if (peer != null) {
+        members.add(peer.id());
+      }
+    });
     List<Effect> asks = new ArrayList<>();
     for (ReplicaId member : members) {
       if (!member.equals(self) && !pledges.contains(member)) {

@@ -68,7 +68,8 @@ public final class Confirmations {
   }
 
   /** See {@link dev.converge.replica.replication.ReplicaState#heldBy}; on any thread. */
-  public CompletionStage<Void> await(int replicas, VersionVector rows, Duration limit, boolean isUrgent) {
+  public CompletionStage<Void> await(
+      int replicas, VersionVector rows, Duration limit, boolean isUrgent) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     if (replicas < 0) {
       done.completeExceptionally(

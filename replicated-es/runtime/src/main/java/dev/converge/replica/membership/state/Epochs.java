@@ -337,10 +337,9 @@ public final class Epochs {
   public boolean lacksBaseWithout(Set<ReplicaId> retired) {
     Set<ReplicaId> closed = roster().closedBy(Change.retire(retired));
     return base().entries().entrySet().stream()
-        .anyMatch(
-            end ->
-                !closed.contains(end.getKey())
-                    && context.log.held().get(end.getKey()) < end.getValue());
+        .anyMatch(end ->
+            !closed.contains(end.getKey())
+                && context.log.held().get(end.getKey()) < end.getValue());
   }
 
   /** Returns the log positions that belong to the current epoch. */

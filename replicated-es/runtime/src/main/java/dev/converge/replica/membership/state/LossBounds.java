@@ -56,13 +56,12 @@ final class LossBounds {
       return rows;
     }
     VersionVector[] among = {VersionVector.empty()};
-    rows.forEach(
-        (origin, lsn) -> {
-          long end = Math.min(lsn, ends.getOrDefault(origin, Long.MAX_VALUE));
-          if (end > 0) {
-            among[0] = among[0].with(origin, end);
-          }
-        });
+    rows.forEach((origin, lsn) -> {
+      long end = Math.min(lsn, ends.getOrDefault(origin, Long.MAX_VALUE));
+      if (end > 0) {
+        among[0] = among[0].with(origin, end);
+      }
+    });
     return among[0];
   }
 }

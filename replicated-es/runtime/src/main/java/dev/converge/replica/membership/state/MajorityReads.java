@@ -34,11 +34,10 @@ public final class MajorityReads {
   public MajorityReads(MembershipContext context, Supplier<@Nullable Roster> roster) {
     this.context = context;
     this.roster = roster;
-    context.atEnd(
-        () -> {
-          next.addAll(current);
-          next.forEach(reader -> reader.completeExceptionally(MembershipContext.over()));
-        });
+    context.atEnd(() -> {
+      next.addAll(current);
+      next.forEach(reader -> reader.completeExceptionally(MembershipContext.over()));
+    });
   }
 
   /** See {@link dev.converge.replica.replication.ReplicaState#majorityHolds}; on any thread. */

@@ -1,10 +1,9 @@
 package dev.converge.replica.membership.state;
 
-import dev.converge.replica.membership.loss.Succession;
-
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.clock.HybridClock;
+import dev.converge.replica.journal.ReplicaLog;
+import dev.converge.replica.membership.loss.Succession;
 import dev.converge.replica.replication.LinkSide;
 import dev.converge.replica.threads.Failures;
 import dev.converge.replica.threads.Scheduler;
@@ -105,14 +104,13 @@ public final class MembershipContext {
       failRequests();
       return;
     }
-    loop.execute(
-        () -> {
-          if (ended) {
-            response.completeExceptionally(over());
-          } else {
-            task.run();
-          }
-        });
+    loop.execute(() -> {
+      if (ended) {
+        response.completeExceptionally(over());
+      } else {
+        task.run();
+      }
+    });
   }
 
   /** Fails the pending and all later requests, which a closed loop would never answer. */
@@ -155,17 +153,16 @@ public final class MembershipContext {
   }
 
   /** Continues on the loop when a stage completes. */
-  public <T> void then(CompletionStage<T> stage, Consumer<? super T> done, Consumer<Throwable> failed) {
-    stage.whenComplete(
-        (value, error) ->
-            run(
-                () -> {
-                  if (error == null) {
-                    done.accept(value);
-                  } else {
-                    failed.accept(Failures.cause(error));
-                  }
-                }));
+  public <T> void then(
+      CompletionStage<T> stage, Consumer<? super T> done, Consumer<Throwable> failed) {
+    stage.whenComplete((value, error) ->
+        run(() -> {
+          if (error == null) {
+            done.accept(value);
+          } else {
+            failed.accept(Failures.cause(error));
+          }
+        }));
   }
 
   /** Runs what may block on the database. */

@@ -2,12 +2,12 @@ package dev.converge.replica.membership.state;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.internal.membership.Roster;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.membership.codec.Message;
 import dev.converge.replica.membership.codec.NodeDescription;
 import dev.converge.replica.membership.codec.VersionedReader;
 import dev.converge.replica.membership.codec.VersionedWriter;
-import dev.converge.entity.internal.types.WireException;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -70,10 +70,9 @@ public final class Peers {
     context
         .log
         .state(STATE)
-        .ifPresent(
-            bytes ->
-                VersionedReader.read("addresses", FORMAT_VERSION, bytes, NodeDescription::addresses)
-                    .forEach(addresses::putIfAbsent));
+        .ifPresent(bytes ->
+            VersionedReader.read("addresses", FORMAT_VERSION, bytes, NodeDescription::addresses)
+                .forEach(addresses::putIfAbsent));
   }
 
   /** Connects to the peers whose addresses were stored. */
@@ -182,11 +181,10 @@ public final class Peers {
   /** Returns whether a reachable peer belongs to this replica's set, and so has data to copy. */
   public boolean reachesMember() {
     return met.values().stream()
-        .anyMatch(
-            it ->
-                it.description().state() == NodeDescription.State.FORMED
-                    && isAlive(it.id())
-                    && !sets.isForeign(it.id().name()));
+        .anyMatch(it ->
+            it.description().state() == NodeDescription.State.FORMED
+                && isAlive(it.id())
+                && !sets.isForeign(it.id().name()));
   }
 
   /** Sends this node's membership state to the peers. */

@@ -1,13 +1,12 @@
 package dev.converge.replica.membership.state;
 
-import dev.converge.replica.membership.suspension.AutoRetirement;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.internal.membership.Admission;
 import dev.converge.engine.internal.membership.Change;
 import dev.converge.engine.internal.membership.Membership;
 import dev.converge.engine.internal.membership.MembershipInput;
 import dev.converge.engine.internal.membership.ReplicaSet;
+import dev.converge.replica.membership.suspension.AutoRetirement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -104,18 +103,17 @@ public final class Proposals {
     this.hasRecord = hasRecord;
     this.quietUntil = context.nanos();
     this.resumeWantedUntil = quietUntil;
-    context.atEnd(
-        () ->
-            requests.forEach(
-                request -> {
-                  if (request.done != null) {
-                    request.done.completeExceptionally(MembershipContext.over());
-                  }
-                }));
+    context.atEnd(() ->
+        requests.forEach(request -> {
+          if (request.done != null) {
+            request.done.completeExceptionally(MembershipContext.over());
+          }
+        }));
   }
 
   /** Requests the retirement of replicas for an operator or for {@link AutoRetirement}. */
-  public CompletionStage<ReplicaSet> retire(Set<ReplicaId> replicas, boolean force, Duration limit) {
+  public CompletionStage<ReplicaSet> retire(
+      Set<ReplicaId> replicas, boolean force, Duration limit) {
     CompletableFuture<ReplicaSet> done = new CompletableFuture<>();
     requests.add(0, new Request(replicas, null, force, done, limit));
     tick();

@@ -1,16 +1,15 @@
 package dev.converge.replica.membership.state;
 
-import dev.converge.replica.membership.Replicas;
-import dev.converge.replica.membership.suspension.Handover;
-
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
-import dev.converge.replica.journal.ReplicaLog;
-import dev.converge.replica.replication.LostWrite;
 import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.replica.journal.ReplicaLog;
+import dev.converge.replica.membership.Replicas;
+import dev.converge.replica.membership.suspension.Handover;
+import dev.converge.replica.replication.LostWrite;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;

@@ -1,7 +1,6 @@
 package dev.converge.replica.membership.state;
 
 import dev.converge.replica.membership.loss.BootId;
-
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

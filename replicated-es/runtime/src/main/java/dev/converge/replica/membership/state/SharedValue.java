@@ -59,8 +59,7 @@ public final class SharedValue {
   public void tick() {
     if (!isStored) {
       isStored = true;
-      context.then(
-          context.log.putState(name, encoded.get()), _ -> {}, _ -> isStored = false);
+      context.then(context.log.putState(name, encoded.get()), _ -> {}, _ -> isStored = false);
     }
     for (String peer : context.link.peers()) {
       context

@@ -1,6 +1,4 @@
-/**
- * What all parts of membership share: settings, epochs, peers and proposals.
- */
+/** What all parts of membership share: settings, epochs, peers and proposals. */
 @NullMarked
 package dev.converge.replica.membership.state;
 

@@ -1,21 +1,20 @@
 package dev.converge.replica.membership.suspension;
 
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.engine.internal.frontier.Promise;
+import dev.converge.engine.internal.membership.Change;
+import dev.converge.engine.internal.membership.ReplicaSet;
+import dev.converge.entity.internal.types.WireException;
+import dev.converge.replica.logging.Loggers;
+import dev.converge.replica.membership.codec.VersionedReader;
+import dev.converge.replica.membership.codec.VersionedWriter;
 import dev.converge.replica.membership.finality.FinalityRequests;
 import dev.converge.replica.membership.finality.LogProgress;
 import dev.converge.replica.membership.state.Epochs;
 import dev.converge.replica.membership.state.MembershipContext;
 import dev.converge.replica.membership.state.Peers;
 import dev.converge.replica.membership.state.Proposals;
-
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.engine.internal.frontier.Promise;
-import dev.converge.engine.internal.membership.Change;
-import dev.converge.engine.internal.membership.ReplicaSet;
-import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.membership.suspension.SilenceWatch.Silence;
-import dev.converge.replica.membership.codec.VersionedReader;
-import dev.converge.replica.membership.codec.VersionedWriter;
-import dev.converge.entity.internal.types.WireException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;

@@ -1,8 +1,7 @@
 package dev.converge.replica.membership.suspension;
 
-import dev.converge.replica.membership.state.MembershipContext;
-
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.replica.membership.state.MembershipContext;
 
 /**
  * Notices that a successor cannot catch up. If its journal is an older copy, it may lack rows that

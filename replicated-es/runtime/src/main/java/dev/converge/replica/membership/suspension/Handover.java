@@ -1,9 +1,5 @@
 package dev.converge.replica.membership.suspension;
 
-import dev.converge.replica.membership.finality.MembershipRecords;
-import dev.converge.replica.membership.loss.Succession;
-import dev.converge.replica.membership.state.Epochs;
-
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
@@ -13,7 +9,10 @@ import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.membership.codec.MembershipCodec;
 import dev.converge.replica.membership.codec.VersionedReader;
 import dev.converge.replica.membership.codec.VersionedWriter;
+import dev.converge.replica.membership.finality.MembershipRecords;
 import dev.converge.replica.membership.frontier.LogSummary;
+import dev.converge.replica.membership.loss.Succession;
+import dev.converge.replica.membership.state.Epochs;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,13 +1,12 @@
 package dev.converge.replica.membership.suspension;
 
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.internal.membership.Roster;
 import dev.converge.replica.membership.state.Epochs;
 import dev.converge.replica.membership.state.MajorityReads;
 import dev.converge.replica.membership.state.MembershipContext;
 import dev.converge.replica.membership.state.Peers;
-
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.internal.membership.Roster;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -75,14 +74,13 @@ final class QuorumProbe {
   NavigableMap<ReplicaId, VersionVector> responding() {
     long limit = context.settings.retryInterval().toNanos() * VALID;
     NavigableMap<ReplicaId, VersionVector> recent = new TreeMap<>();
-    responses.forEach(
-        (member, response) -> {
-          if (context.nanos() - response.nanos() < limit
-              && epochs.roster().isActive(member)
-              && peers.isAlive(member)) {
-            recent.put(member, response.held());
-          }
-        });
+    responses.forEach((member, response) -> {
+      if (context.nanos() - response.nanos() < limit
+          && epochs.roster().isActive(member)
+          && peers.isAlive(member)) {
+        recent.put(member, response.held());
+      }
+    });
     return recent;
   }
 

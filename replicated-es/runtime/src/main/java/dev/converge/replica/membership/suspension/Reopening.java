@@ -1,14 +1,13 @@
 package dev.converge.replica.membership.suspension;
 
-import dev.converge.replica.membership.state.Epochs;
-import dev.converge.replica.membership.state.MembershipContext;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.internal.membership.JoinRecord;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.membership.codec.VersionedReader;
 import dev.converge.replica.membership.codec.VersionedWriter;
 import dev.converge.replica.membership.frontier.LogSummary;
+import dev.converge.replica.membership.state.Epochs;
+import dev.converge.replica.membership.state.MembershipContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

@@ -1,11 +1,5 @@
 package dev.converge.replica.membership.suspension;
 
-import dev.converge.replica.membership.join.JournalCopy;
-import dev.converge.replica.membership.state.Epochs;
-import dev.converge.replica.membership.state.MembershipContext;
-import dev.converge.replica.membership.state.MembershipException;
-import dev.converge.replica.membership.state.Peers;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.internal.membership.Roster;
@@ -14,6 +8,11 @@ import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.membership.codec.VersionedReader;
 import dev.converge.replica.membership.codec.VersionedWriter;
 import dev.converge.replica.membership.frontier.LogSummary;
+import dev.converge.replica.membership.join.JournalCopy;
+import dev.converge.replica.membership.state.Epochs;
+import dev.converge.replica.membership.state.MembershipContext;
+import dev.converge.replica.membership.state.MembershipException;
+import dev.converge.replica.membership.state.Peers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -272,13 +271,11 @@ public final class Resumption {
     copy = new JournalCopy(context, peer, target);
     context.then(
         copy.start()
-            .thenCompose(
-                held ->
-                    held.covers(needed)
-                        ? target.importEnd(held, Map.of())
-                        : CompletableFuture.failedFuture(
-                            new MembershipException(
-                                peer + " sent fewer rows than it had reported"))),
+            .thenCompose(held ->
+                held.covers(needed)
+                    ? target.importEnd(held, Map.of())
+                    : CompletableFuture.failedFuture(
+                        new MembershipException(peer + " sent fewer rows than it had reported"))),
         _ -> {
           copy = null;
           copiedFor = target.self();

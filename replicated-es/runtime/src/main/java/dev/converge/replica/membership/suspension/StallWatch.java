@@ -38,23 +38,21 @@ final class StallWatch {
     }
     observedAt = now;
     stalls.entrySet().removeIf(it -> !it.getValue().progress().equals(progress.get(it.getKey())));
-    progress.forEach(
-        (member, reached) -> {
-          if (reached.time().compareTo(needed) < 0) {
-            stalls.putIfAbsent(member, new Stall(reached, now));
-          }
-        });
+    progress.forEach((member, reached) -> {
+      if (reached.time().compareTo(needed) < 0) {
+        stalls.putIfAbsent(member, new Stall(reached, now));
+      }
+    });
   }
 
   /** Returns the members that had made no progress for so long at the last observation. */
   Set<ReplicaId> stalledFor(Duration time) {
     Set<ReplicaId> stalled = new TreeSet<>(stalls.keySet());
-    stalls.forEach(
-        (member, stall) -> {
-          if (observedAt - stall.since() < time.toNanos()) {
-            stalled.remove(member);
-          }
-        });
+    stalls.forEach((member, stall) -> {
+      if (observedAt - stall.since() < time.toNanos()) {
+        stalled.remove(member);
+      }
+    });
     return stalled;
   }
 }

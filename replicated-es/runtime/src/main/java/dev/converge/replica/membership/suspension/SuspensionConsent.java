@@ -1,12 +1,11 @@
 package dev.converge.replica.membership.suspension;
 
-import dev.converge.replica.membership.state.MembershipContext;
-import dev.converge.replica.membership.state.ReplicasSettings;
-
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.internal.membership.Roster;
 import dev.converge.replica.membership.codec.VersionedReader;
 import dev.converge.replica.membership.codec.VersionedWriter;
+import dev.converge.replica.membership.state.MembershipContext;
+import dev.converge.replica.membership.state.ReplicasSettings;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -66,8 +65,7 @@ public final class SuspensionConsent {
     }
     if (!isStored) {
       isStored = true;
-      context.then(
-          context.log.putState(STATE, encode(consenting)), _ -> {}, _ -> isStored = false);
+      context.then(context.log.putState(STATE, encode(consenting)), _ -> {}, _ -> isStored = false);
     }
   }
 
@@ -77,9 +75,8 @@ public final class SuspensionConsent {
         context
             .link
             .ask(peer, STATE, new byte[0], limit)
-            .thenApply(
-                bytes ->
-                    Optional.of(bytes).filter(it -> it.length > 0).map(SuspensionConsent::decode)),
+            .thenApply(bytes ->
+                Optional.of(bytes).filter(it -> it.length > 0).map(SuspensionConsent::decode)),
         theirs -> {
           Set<String> before = Set.copyOf(consenting);
           responded.add(peer);

@@ -1,14 +1,13 @@
 package dev.converge.replica.membership.suspension;
 
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.replica.journal.RemovedTail;
+import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.membership.loss.LogAudit;
 import dev.converge.replica.membership.loss.LostEventRecovery;
 import dev.converge.replica.membership.state.MembershipException;
-
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.crdt.clock.VersionVector;
-import dev.converge.replica.journal.RemovedTail;
-import dev.converge.replica.journal.ReplicaLog;
-import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.wire.Erased;
 import dev.converge.replica.wire.EventOrder;
 import dev.converge.replica.wire.LogEntry;
@@ -64,11 +63,10 @@ public final class Tail {
     tail.kept.forEach(tail::requireIndependent);
     log.held().forEach(tail::read);
     // The contents are gone here, and the replica that erased them may never return.
-    tail.erasures.forEach(
-        (key, record) ->
-            require(
-                record.isPresent() || tail.erasedHere.contains(key),
-                "another node has erased an entity, and the members may not know of that"));
+    tail.erasures.forEach((key, record) ->
+        require(
+            record.isPresent() || tail.erasedHere.contains(key),
+            "another node has erased an entity, and the members may not know of that"));
     return tail;
   }
 

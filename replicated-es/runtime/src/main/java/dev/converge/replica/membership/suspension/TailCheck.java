@@ -1,11 +1,10 @@
 package dev.converge.replica.membership.suspension;
 
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.replica.membership.loss.LogAudit;
 import dev.converge.replica.membership.state.Epochs;
 import dev.converge.replica.membership.state.MembershipContext;
-
-import dev.converge.crdt.clock.Dot;
-import dev.converge.crdt.clock.ReplicaId;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;

@@ -1,10 +1,9 @@
 package dev.converge.replica.membership.suspension;
 
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.replica.membership.state.Epochs;
 import dev.converge.replica.membership.state.MembershipContext;
 import dev.converge.replica.membership.state.ReplicasSettings;
-
-import dev.converge.crdt.clock.ReplicaId;
 import java.util.Set;
 import java.util.TreeSet;
 

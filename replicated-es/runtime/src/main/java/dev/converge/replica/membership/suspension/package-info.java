@@ -1,6 +1,4 @@
-/**
- * Suspends or retires a silent member, and lets a suspended one return.
- */
+/** Suspends or retires a silent member, and lets a suspended one return. */
 @NullMarked
 package dev.converge.replica.membership.suspension;
 

@@ -110,9 +110,8 @@ class EntityHistoriesTest {
           new FoldLimits(6_000, seed % 3, 1 << 30, 1 + seed % 4, 4 + 80 * (seed % 2));
       List<HistoryNode> nodes =
           Stream.of("n1", "n2")
-              .map(
-                  name ->
-                      new HistoryNode(name, wall::incrementAndGet, new BoardVariant(kind), small))
+              .map(name ->
+                  new HistoryNode(name, wall::incrementAndGet, new BoardVariant(kind), small))
               .toList();
       List<VersionVector> tokens = new ArrayList<>();
       for (int step = 0; step < 60; step++) {

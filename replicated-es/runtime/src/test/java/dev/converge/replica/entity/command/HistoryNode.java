@@ -12,6 +12,7 @@ import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.internal.fold.NaiveFold;
 import dev.converge.engine.internal.frontier.Promise;
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.pekko.Board;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.CommandRefusedException;
@@ -35,7 +36,6 @@ import dev.converge.replica.entity.storage.TentativeSnapshots;
 import dev.converge.replica.replication.ReplicaState.Frontier;
 import dev.converge.replica.snapshot.EntitySnapshot;
 import dev.converge.replica.snapshot.SnapshotCodec;
-import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
@@ -252,12 +252,11 @@ public final class HistoryNode {
     }
     take(stored);
     confirmed.merge(other.self, other.log.held(), VersionVector::merge);
-    other.promises.forEach(
-        (origin, promise) -> {
-          if (log.held().get(origin) >= promise.lsn()) {
-            promises.merge(origin, promise, (a, b) -> a.time().compareTo(b.time()) < 0 ? b : a);
-          }
-        });
+    other.promises.forEach((origin, promise) -> {
+      if (log.held().get(origin) >= promise.lsn()) {
+        promises.merge(origin, promise, (a, b) -> a.time().compareTo(b.time()) < 0 ? b : a);
+      }
+    });
   }
 
   private void take(List<LoggedEvent> rows) {

@@ -6,6 +6,8 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.entity.internal.types.DeltaEntity;
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
@@ -14,8 +16,6 @@ import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.replica.entity.memory.EntityKind;
 import dev.converge.replica.entity.memory.EntityMemory;
 import dev.converge.replica.entity.memory.FoldLimits;
-import dev.converge.entity.internal.types.DeltaEntity;
-import dev.converge.entity.internal.types.EventRecord;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -151,11 +151,10 @@ class HookQueueTest {
   void a_successor_that_gets_shortened_progress_or_only_the_mark_loses_no_event() {
     for (long seed = 0; seed < 200; seed++) {
       History history = new History(seed);
-      history.play(
-          progress ->
-              history.random.nextBoolean()
-                  ? progress.limitedTo(1)
-                  : HookProgress.NONE.withDoneUpTo(progress.doneUpTo()));
+      history.play(progress ->
+          history.random.nextBoolean()
+              ? progress.limitedTo(1)
+              : HookProgress.NONE.withDoneUpTo(progress.doneUpTo()));
       assertThat(history.done).as("seed %d", seed).containsAll(history.log.keySet());
     }
   }

@@ -2,9 +2,9 @@ package dev.converge.replica.entity.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.entity.memory.UnreadableException;
 import dev.converge.replica.journal.JournalException;
-import dev.converge.entity.internal.types.WireException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;

@@ -8,8 +8,8 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.Folded;
-import dev.converge.engine.internal.fold.IndexedFold;
 import dev.converge.engine.fold.RepeatedEvent;
+import dev.converge.engine.internal.fold.IndexedFold;
 import dev.converge.pekko.Board;
 import dev.converge.pekko.EntityType;
 import dev.converge.replica.entity.command.HistoryNode;
@@ -136,10 +136,9 @@ class StoredResultsTest {
             .extracting(Folded::event, Folded::decision, Folded::concurrentWith, Folded::isFinal)
             .isEqualTo(
                 all.history(from, limit).events().stream()
-                    .map(
-                        one ->
-                            Tuple.tuple(
-                                one.event(), one.decision(), one.concurrentWith(), one.isFinal()))
+                    .map(one ->
+                        Tuple.tuple(
+                            one.event(), one.decision(), one.concurrentWith(), one.isFinal()))
                     .toList());
       }
     }

@@ -1,8 +1,5 @@
 package dev.converge.replica.feed.rows;
 
-import dev.converge.pekko.feed.FeedCursor;
-import dev.converge.pekko.feed.FeedPlace;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,8 +8,10 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.replica.journal.history.TimeSpan;
 import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.feed.FeedPlace;
+import dev.converge.replica.journal.history.TimeSpan;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
@@ -81,17 +80,15 @@ class FinalOrderTest {
     List<FeedPlace> all(HybridTimestamp finalTime) {
       TreeSet<FeedPlace> all = new TreeSet<>();
       rows.values()
-          .forEach(
-              log ->
-                  log.forEach(
-                      row -> {
-                        if (row.entry() instanceof LogEntry.Event event) {
-                          HybridTimestamp time = EventRecordCodec.timeOf(event.encoded());
-                          if (time.compareTo(finalTime) <= 0) {
-                            all.add(new FeedPlace(time, row.origin(), row.lsn()));
-                          }
-                        }
-                      }));
+          .forEach(log ->
+              log.forEach(row -> {
+                if (row.entry() instanceof LogEntry.Event event) {
+                  HybridTimestamp time = EventRecordCodec.timeOf(event.encoded());
+                  if (time.compareTo(finalTime) <= 0) {
+                    all.add(new FeedPlace(time, row.origin(), row.lsn()));
+                  }
+                }
+              }));
       return List.copyOf(all);
     }
   }
@@ -165,19 +162,18 @@ class FinalOrderTest {
     ReplicaId origin = ReplicaId.of("n1");
     List<String> asked = new ArrayList<>();
     StretchTimes times =
-        new StretchTimes(
-            (of, from, to, stretch) -> {
-              asked.add(from + "-" + to);
-              SortedMap<Long, TimeSpan> spans = new TreeMap<>();
-              for (long lsn = from; lsn <= to; lsn++) {
-                HybridTimestamp time = new HybridTimestamp(10_000 - lsn, 0);
-                spans.merge(
-                    (lsn - 1) / stretch,
-                    new TimeSpan(time, time),
-                    (a, b) -> new TimeSpan(b.earliest(), a.latest()));
-              }
-              return spans;
-            });
+        new StretchTimes((of, from, to, stretch) -> {
+          asked.add(from + "-" + to);
+          SortedMap<Long, TimeSpan> spans = new TreeMap<>();
+          for (long lsn = from; lsn <= to; lsn++) {
+            HybridTimestamp time = new HybridTimestamp(10_000 - lsn, 0);
+            spans.merge(
+                (lsn - 1) / stretch,
+                new TimeSpan(time, time),
+                (a, b) -> new TimeSpan(b.earliest(), a.latest()));
+          }
+          return spans;
+        });
     assertThat(times.earliest(origin, 0, 1_100)).isEqualTo(new HybridTimestamp(8_900, 0));
     assertThat(times.earliest(origin, 1_050, 1_100)).isEqualTo(new HybridTimestamp(8_900, 0));
     assertThat(asked).containsExactly("1-1024", "1025-1100");

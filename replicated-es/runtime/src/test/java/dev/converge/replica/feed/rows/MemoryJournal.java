@@ -1,14 +1,13 @@
 package dev.converge.replica.feed.rows;
 
-import dev.converge.pekko.feed.FeedPlace;
-
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.replica.journal.history.TimeSpan;
 import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.pekko.feed.FeedPlace;
+import dev.converge.replica.journal.history.TimeSpan;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
@@ -99,12 +98,11 @@ final class MemoryJournal implements EventIndex.Logs, FinalRows.Holes {
     SortedMap<Long, TimeSpan> spans = new TreeMap<>();
     timesOf(origin)
         .subMap(from, to + 1)
-        .forEach(
-            (lsn, time) -> {
-              if (!time.equals(MARK)) {
-                spans.merge((lsn - 1) / stretch, new TimeSpan(time, time), MemoryJournal::join);
-              }
-            });
+        .forEach((lsn, time) -> {
+          if (!time.equals(MARK)) {
+            spans.merge((lsn - 1) / stretch, new TimeSpan(time, time), MemoryJournal::join);
+          }
+        });
     return spans;
   }
 

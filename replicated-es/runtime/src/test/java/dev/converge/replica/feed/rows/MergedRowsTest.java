@@ -1,15 +1,14 @@
 package dev.converge.replica.feed.rows;
 
-import dev.converge.pekko.feed.FeedCursor;
-import dev.converge.pekko.feed.FeedGoneException;
-import dev.converge.pekko.feed.FeedPlace;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.feed.FeedGoneException;
+import dev.converge.pekko.feed.FeedPlace;
 import dev.converge.replica.feed.rows.FinalRows.FinalRow;
 import dev.converge.replica.feed.rows.FinalRows.Page;
 import dev.converge.replica.wire.LogRow;

@@ -1,8 +1,5 @@
 package dev.converge.replica.feed.rows;
 
-import dev.converge.pekko.feed.FeedCursor;
-import dev.converge.pekko.feed.FeedPlace;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.CausalContext;
@@ -11,9 +8,11 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.EventFields;
+import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.feed.FeedPlace;
 import dev.converge.replica.feed.rows.FinalRows.FinalRow;
 import dev.converge.replica.feed.rows.FinalRows.Page;
-import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.wire.BatchMark;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;

@@ -12,13 +12,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.converge.replica.lifecycle.ReplicaHome;
 import dev.converge.replica.journal.DatabaseAddress;
 import dev.converge.replica.journal.DatabaseFile;
 import dev.converge.replica.journal.JournalDatabase;
 import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.journal.OutageTest;
 import dev.converge.replica.journal.tables.UnfinishedRestore;
+import dev.converge.replica.lifecycle.ReplicaHome;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;

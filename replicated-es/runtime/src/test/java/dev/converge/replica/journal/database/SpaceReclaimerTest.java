@@ -114,12 +114,11 @@ class SpaceReclaimerTest {
 
   private static void run(Tables tables, String sql) throws Exception {
     int rows =
-        tables.write(
-            connection -> {
-              try (Statement statement = connection.createStatement()) {
-                return statement.executeUpdate(sql);
-              }
-            });
+        tables.write(connection -> {
+          try (Statement statement = connection.createStatement()) {
+            return statement.executeUpdate(sql);
+          }
+        });
     assertThat(rows).isEqualTo(1);
   }
 }

@@ -72,23 +72,21 @@ class EntityIndexTest {
   }
 
   private void check(String seed, long indexedTo) {
-    model.forEach(
-        (key, expected) -> {
-          long[] written =
-              runs.getOrDefault(key, new TreeSet<>()).stream().mapToLong(p -> p).toArray();
-          long[] found = EntityIndex.merged(written, index.positions(key));
-          // A slice that was computed before a compaction may bring back what is gone; rows that
-          // are not there are passed over by who reads.
-          assertThat(expected.stream().filter(position -> Arrays.binarySearch(found, position) < 0))
-              .as(seed)
-              .isEmpty();
-          assertThat(found).as(seed).isEqualTo(Arrays.stream(found).sorted().distinct().toArray());
-          // What a start reads again: everything behind what is said to be in runs.
-          Set<Long> older = expected.headSet(indexedTo, true);
-          assertThat(older.stream().filter(position -> Arrays.binarySearch(written, position) < 0))
-              .as(seed)
-              .isEmpty();
-        });
+    model.forEach((key, expected) -> {
+      long[] written = runs.getOrDefault(key, new TreeSet<>()).stream().mapToLong(p -> p).toArray();
+      long[] found = EntityIndex.merged(written, index.positions(key));
+      // A slice that was computed before a compaction may bring back what is gone; rows that
+      // are not there are passed over by who reads.
+      assertThat(expected.stream().filter(position -> Arrays.binarySearch(found, position) < 0))
+          .as(seed)
+          .isEmpty();
+      assertThat(found).as(seed).isEqualTo(Arrays.stream(found).sorted().distinct().toArray());
+      // What a start reads again: everything behind what is said to be in runs.
+      Set<Long> older = expected.headSet(indexedTo, true);
+      assertThat(older.stream().filter(position -> Arrays.binarySearch(written, position) < 0))
+          .as(seed)
+          .isEmpty();
+    });
   }
 
   @Test

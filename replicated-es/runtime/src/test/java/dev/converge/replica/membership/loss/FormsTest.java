@@ -1,8 +1,5 @@
 package dev.converge.replica.membership.loss;
 
-import dev.converge.replica.membership.state.Bootstrap;
-import dev.converge.replica.membership.state.MajorityReads;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,6 +17,7 @@ import dev.converge.engine.internal.membership.Membership;
 import dev.converge.engine.internal.membership.MembershipMessage;
 import dev.converge.engine.internal.membership.MembershipMessage.Vote;
 import dev.converge.engine.internal.membership.ReplicaSet;
+import dev.converge.entity.internal.types.WireException;
 import dev.converge.replica.membership.codec.JoinCodec;
 import dev.converge.replica.membership.codec.JoinCodec.Response;
 import dev.converge.replica.membership.codec.MembershipCodec;
@@ -28,7 +26,8 @@ import dev.converge.replica.membership.codec.NodeDescription;
 import dev.converge.replica.membership.codec.VersionedReader;
 import dev.converge.replica.membership.codec.VersionedWriter;
 import dev.converge.replica.membership.frontier.LogSummary;
-import dev.converge.entity.internal.types.WireException;
+import dev.converge.replica.membership.state.Bootstrap;
+import dev.converge.replica.membership.state.MajorityReads;
 import dev.converge.replica.wire.LogEntry;
 import dev.converge.replica.wire.LogRow;
 import java.util.Arrays;
@@ -109,9 +108,8 @@ class FormsTest {
     assertThat(VersionedReader.hasVersion(MembershipCodec.durable(durable), 2)).isTrue();
 
     assertThat(
-            received(
-                out ->
-                    plainChange(ballot(ballot(out.number(2).number(1)).vector(HELD).flag(true)))))
+            received(out ->
+                plainChange(ballot(ballot(out.number(2).number(1)).vector(HELD).flag(true)))))
         .isEqualTo(new MembershipMessage.Prepared(1, BALLOT, HELD, vote));
     assertThat(received(out -> plainChange(ballot(out.number(3).number(1)))))
         .isEqualTo(new MembershipMessage.Accept(1, BALLOT, vote.decision()));

@@ -1,10 +1,5 @@
 package dev.converge.replica.membership.loss;
 
-import dev.converge.replica.membership.state.Epochs;
-import dev.converge.replica.membership.state.MembershipContext;
-import dev.converge.replica.membership.state.ReplicasHost;
-import dev.converge.replica.membership.state.ReplicasSettings;
-
 import static dev.converge.pekko.TestCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,16 +16,20 @@ import dev.converge.engine.internal.membership.EpochChange;
 import dev.converge.engine.internal.membership.EpochHistory;
 import dev.converge.engine.internal.membership.Membership;
 import dev.converge.engine.internal.membership.ReplicaSet;
+import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.journal.JournalDatabase;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.journal.Samples;
 import dev.converge.replica.journal.TestDatabase;
 import dev.converge.replica.membership.codec.MembershipCodec;
 import dev.converge.replica.membership.frontier.PendingTails;
+import dev.converge.replica.membership.state.Epochs;
+import dev.converge.replica.membership.state.MembershipContext;
+import dev.converge.replica.membership.state.ReplicasHost;
+import dev.converge.replica.membership.state.ReplicasSettings;
 import dev.converge.replica.replication.LostWrite;
 import dev.converge.replica.threads.Scheduler;
 import dev.converge.replica.threads.ThreadScheduler;
-import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.replica.wire.BatchMark;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LogEntry;

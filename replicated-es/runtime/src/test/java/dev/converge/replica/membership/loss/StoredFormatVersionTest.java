@@ -1,17 +1,16 @@
 package dev.converge.replica.membership.loss;
 
-import dev.converge.replica.membership.join.RestoredSet;
-import dev.converge.replica.membership.join.StoredFormatVersion;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.replica.lifecycle.ReplicaHome;
 import dev.converge.replica.journal.JournalDatabase;
 import dev.converge.replica.journal.JournalException;
+import dev.converge.replica.lifecycle.ReplicaHome;
+import dev.converge.replica.membership.join.RestoredSet;
+import dev.converge.replica.membership.join.StoredFormatVersion;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicLong;

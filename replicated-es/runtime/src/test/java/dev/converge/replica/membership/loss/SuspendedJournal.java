@@ -1,8 +1,5 @@
 package dev.converge.replica.membership.loss;
 
-import dev.converge.replica.membership.state.Epochs;
-import dev.converge.replica.membership.suspension.Handover;
-
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
@@ -15,6 +12,8 @@ import dev.converge.engine.internal.membership.Roster;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.journal.Samples;
 import dev.converge.replica.membership.codec.MembershipCodec;
+import dev.converge.replica.membership.state.Epochs;
+import dev.converge.replica.membership.suspension.Handover;
 import java.util.List;
 import java.util.TreeSet;
 

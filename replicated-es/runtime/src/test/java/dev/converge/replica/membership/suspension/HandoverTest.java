@@ -1,7 +1,5 @@
 package dev.converge.replica.membership.suspension;
 
-import dev.converge.replica.membership.state.Epochs;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
@@ -13,10 +11,11 @@ import dev.converge.engine.internal.membership.EpochHistory;
 import dev.converge.engine.internal.membership.Membership;
 import dev.converge.engine.internal.membership.ReplicaSet;
 import dev.converge.engine.internal.membership.Roster;
-import dev.converge.replica.lifecycle.ReplicaHome;
 import dev.converge.replica.journal.JournalDatabase;
 import dev.converge.replica.journal.ReplicaLog;
+import dev.converge.replica.lifecycle.ReplicaHome;
 import dev.converge.replica.membership.codec.MembershipCodec;
+import dev.converge.replica.membership.state.Epochs;
 import dev.converge.replica.wire.LogEntry;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -218,11 +218,8 @@ class RegionStoreTest {
     JsonNode results = StoreHttp.json(http(1).send("POST", "/v1/data", batch(operations)));
 
     assertThat(results.get("results"))
-        .extracting(
-            it ->
-                it.path("value").asText()
-                    + it.path("status").asText()
-                    + it.path("deleted").asText())
+        .extracting(it ->
+            it.path("value").asText() + it.path("status").asText() + it.path("deleted").asText())
         .containsExactly("1", "1", "400", "2", "true", "404");
     JsonNode last = results;
     for (int i = 0; i < 3; i++) {
@@ -443,12 +440,11 @@ class RegionStoreTest {
     String value = "\"value\":" + writes + "}";
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () -> {
-              assertThat(mirror).isEqualTo(Map.of(moving, writes));
-              assertThat(events).contains("event: present").anyMatch(it -> it.contains(value));
-              assertThat(messages).anyMatch(it -> it.contains(value));
-            });
+        .untilAsserted(() -> {
+          assertThat(mirror).isEqualTo(Map.of(moving, writes));
+          assertThat(events).contains("event: present").anyMatch(it -> it.contains(value));
+          assertThat(messages).anyMatch(it -> it.contains(value));
+        });
     subscription.close();
     endEvents.run();
     endStream.run();

@@ -44,18 +44,16 @@ public final class DateEvidence {
       }
       decisive = here;
     }
-    readings.forEach(
-        (one, date) ->
-            readings.forEach(
-                (other, otherDate) -> {
-                  if (!date.equals(otherDate)) {
-                    differences.computeIfAbsent(
-                        List.of(one, other),
-                        _ ->
-                            ("The date " + here + " is ambiguous: it can mean " + date + " or ")
-                                + (otherDate + ". Pass " + option(one) + " or " + option(other)));
-                  }
-                }));
+    readings.forEach((one, date) ->
+        readings.forEach((other, otherDate) -> {
+          if (!date.equals(otherDate)) {
+            differences.computeIfAbsent(
+                List.of(one, other),
+                _ ->
+                    ("The date " + here + " is ambiguous: it can mean " + date + " or ")
+                        + (otherDate + ". Pass " + option(one) + " or " + option(other)));
+          }
+        }));
   }
 
   private static String option(DateOrder order) {

@@ -202,9 +202,8 @@ public final class Workbook implements Closeable {
     return exact != null
         ? exact
         : zip.stream()
-            .filter(
-                one ->
-                    one.getName().replace('\\', '/').replaceFirst("^/", "").equalsIgnoreCase(name))
+            .filter(one ->
+                one.getName().replace('\\', '/').replaceFirst("^/", "").equalsIgnoreCase(name))
             .findFirst()
             .orElse(null);
   }

@@ -144,9 +144,8 @@ final class XmlPart implements Closeable {
     return text.contains("_x")
         ? ESCAPE
             .matcher(text)
-            .replaceAll(
-                it ->
-                    Matcher.quoteReplacement(Character.toString(Integer.parseInt(it.group(1), 16))))
+            .replaceAll(it ->
+                Matcher.quoteReplacement(Character.toString(Integer.parseInt(it.group(1), 16))))
         : text;
   }
 

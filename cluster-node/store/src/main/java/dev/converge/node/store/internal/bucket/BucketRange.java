@@ -2,9 +2,7 @@ package dev.converge.node.store.internal.bucket;
 
 import java.util.stream.IntStream;
 
-/**
- * The buckets from {@code first} up to, but not including, {@code end}.
- */
+/** The buckets from {@code first} up to, but not including, {@code end}. */
 public record BucketRange(int first, int end) {
   public static final BucketRange ALL = new BucketRange(0, Buckets.COUNT);
 

@@ -65,12 +65,11 @@ public final class Digest {
     }
     long[] sum = {0};
     if (delta != null) {
-      delta.forEachDotParts(
-          (replica, sequence) -> {
-            if (!seen.contains(replica, sequence)) {
-              sum[0] += of(replica, sequence);
-            }
-          });
+      delta.forEachDotParts((replica, sequence) -> {
+        if (!seen.contains(replica, sequence)) {
+          sum[0] += of(replica, sequence);
+        }
+      });
     }
     deltaContext.forEachCommon(
         seen,

@@ -39,12 +39,11 @@ public final class DotRuns {
   /** Returns the dots that {@code context} has seen. O(runs). */
   public static DotRuns of(CausalContext context) {
     Map<ReplicaId, Numbers> byReplica = new HashMap<>();
-    context.forEachRun(
-        (replica, first, last) -> {
-          Numbers own = byReplica.computeIfAbsent(replica, _ -> new Numbers());
-          own.add(first);
-          own.add(last);
-        });
+    context.forEachRun((replica, first, last) -> {
+      Numbers own = byReplica.computeIfAbsent(replica, _ -> new Numbers());
+      own.add(first);
+      own.add(last);
+    });
     TreeMap<ReplicaId, long[]> runs = new TreeMap<>();
     byReplica.forEach((replica, own) -> runs.put(replica, Arrays.copyOf(own.numbers, own.count)));
     return runs.isEmpty() ? EMPTY : new DotRuns(runs);
@@ -147,12 +146,11 @@ public final class DotRuns {
   }
 
   public void forEachRun(CausalContext.RunConsumer action) {
-    runs.forEach(
-        (replica, own) -> {
-          for (int i = 0; i < own.length; i += 2) {
-            action.accept(replica, own[i], own[i + 1]);
-          }
-        });
+    runs.forEach((replica, own) -> {
+      for (int i = 0; i < own.length; i += 2) {
+        action.accept(replica, own[i], own[i + 1]);
+      }
+    });
   }
 
   /**
@@ -160,15 +158,14 @@ public final class DotRuns {
    */
   DotRuns minus(CausalContext context) {
     Collector collector = new Collector();
-    forEachRun(
-        (replica, first, last) -> {
-          long seen = context.vector().get(replica);
-          for (long s = Math.max(first, seen + 1); s <= last; s++) {
-            if (!context.contains(new Dot(replica, s))) {
-              collector.add(replica, s);
-            }
-          }
-        });
+    forEachRun((replica, first, last) -> {
+      long seen = context.vector().get(replica);
+      for (long s = Math.max(first, seen + 1); s <= last; s++) {
+        if (!context.contains(new Dot(replica, s))) {
+          collector.add(replica, s);
+        }
+      }
+    });
     return collector.runs();
   }
 
@@ -229,20 +226,19 @@ public final class DotRuns {
       return this;
     }
     TreeMap<ReplicaId, long[]> kept = new TreeMap<>();
-    runs.forEach(
-        (replica, own) -> {
-          int low = after == null ? 1 : replica.compareTo(after.replica());
-          int high = to == null ? -1 : replica.compareTo(to.replica());
-          if (low < 0 || high > 0) {
-            return;
-          }
-          long from = after != null && low == 0 ? after.sequence() + 1 : 1;
-          long last = to != null && high == 0 ? to.sequence() : Long.MAX_VALUE;
-          long[] cut = cut(own, from, last);
-          if (cut.length > 0) {
-            kept.put(replica, cut);
-          }
-        });
+    runs.forEach((replica, own) -> {
+      int low = after == null ? 1 : replica.compareTo(after.replica());
+      int high = to == null ? -1 : replica.compareTo(to.replica());
+      if (low < 0 || high > 0) {
+        return;
+      }
+      long from = after != null && low == 0 ? after.sequence() + 1 : 1;
+      long last = to != null && high == 0 ? to.sequence() : Long.MAX_VALUE;
+      long[] cut = cut(own, from, last);
+      if (cut.length > 0) {
+        kept.put(replica, cut);
+      }
+    });
     return new DotRuns(kept);
   }
 
@@ -262,16 +258,15 @@ public final class DotRuns {
 
   public void write(BinaryWriter out) {
     out.writeVarint(runs.size());
-    runs.forEach(
-        (replica, own) -> {
-          out.writeString(replica.name()).writeVarint(replica.incarnation());
-          out.writeVarint(own.length / 2);
-          long before = 0;
-          for (int i = 0; i < own.length; i += 2) {
-            out.writeVarint(own[i] - before).writeVarint(own[i + 1] - own[i]);
-            before = own[i + 1];
-          }
-        });
+    runs.forEach((replica, own) -> {
+      out.writeString(replica.name()).writeVarint(replica.incarnation());
+      out.writeVarint(own.length / 2);
+      long before = 0;
+      for (int i = 0; i < own.length; i += 2) {
+        out.writeVarint(own[i] - before).writeVarint(own[i + 1] - own[i]);
+        before = own[i + 1];
+      }
+    });
   }
 
   /** Reads what {@link #write} wrote; treats the input as untrusted. */
@@ -312,9 +307,8 @@ public final class DotRuns {
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();
-    forEachRun(
-        (replica, first, last) ->
-            text.append(text.isEmpty() ? "" : " ").append(replica + ":" + first + "-" + last));
+    forEachRun((replica, first, last) ->
+        text.append(text.isEmpty() ? "" : " ").append(replica + ":" + first + "-" + last));
     return text.toString();
   }
 }

@@ -49,12 +49,11 @@ public final class ProcessRuns {
     DotRuns[] own = {DotRuns.EMPTY};
     DotRuns.of(context)
         .between(null, new Dot(replica, last))
-        .forEachRun(
-            (other, from, to) -> {
-              if (other.equals(replica)) {
-                own[0] = own[0].with(replica, from, to);
-              }
-            });
+        .forEachRun((other, from, to) -> {
+          if (other.equals(replica)) {
+            own[0] = own[0].with(replica, from, to);
+          }
+        });
     return own[0];
   }
 

@@ -51,26 +51,25 @@ public final class IdleTable {
   public record Stored(long counted, long knownTo, Map<String, Long> keys) {}
 
   public Stored read() throws SQLException {
-    return tables.readAll(
-        connection -> {
-          Map<String, Long> keys = new HashMap<>();
-          long counted = 0;
-          long knownTo = 0;
-          try (PreparedStatement query =
-                  connection.prepareStatement(
-                      "SELECT \"number\", \"counted\", \"known_to\", \"body\" FROM \"store_idle\""
-                          + " ORDER BY \"number\"");
-              ResultSet rows = query.executeQuery()) {
-            while (rows.next()) {
-              nextNumber = rows.getLong(1) + 1;
-              counted = rows.getLong(2);
-              knownTo = rows.getLong(3);
-              Long at = counted;
-              keys(rows.getBytes(4)).forEach(key -> keys.put(key, at));
-            }
-          }
-          return new Stored(counted, knownTo, keys);
-        });
+    return tables.readAll(connection -> {
+      Map<String, Long> keys = new HashMap<>();
+      long counted = 0;
+      long knownTo = 0;
+      try (PreparedStatement query =
+              connection.prepareStatement(
+                  "SELECT \"number\", \"counted\", \"known_to\", \"body\" FROM \"store_idle\""
+                      + " ORDER BY \"number\"");
+          ResultSet rows = query.executeQuery()) {
+        while (rows.next()) {
+          nextNumber = rows.getLong(1) + 1;
+          counted = rows.getLong(2);
+          knownTo = rows.getLong(3);
+          Long at = counted;
+          keys(rows.getBytes(4)).forEach(key -> keys.put(key, at));
+        }
+      }
+      return new Stored(counted, knownTo, keys);
+    });
   }
 
   /**
@@ -82,26 +81,25 @@ public final class IdleTable {
       throws SQLException {
     List<byte[]> bodies = bodies(changed);
     long first = nextNumber;
-    tables.write(
-        connection -> {
-          try (PreparedStatement delete =
-                  connection.prepareStatement("DELETE FROM \"store_idle\" WHERE \"counted\" < ?");
-              PreparedStatement insert =
-                  connection.prepareStatement("INSERT INTO \"store_idle\" VALUES (?, ?, ?, ?)")) {
-            delete.setLong(1, oldest);
-            delete.executeUpdate();
-            long number = first;
-            for (byte[] body : bodies) {
-              insert.setLong(1, number++);
-              insert.setLong(2, counted);
-              insert.setLong(3, knownTo);
-              insert.setBytes(4, body);
-              insert.addBatch();
-            }
-            insert.executeBatch();
-          }
-          return bodies.size();
-        });
+    tables.write(connection -> {
+      try (PreparedStatement delete =
+              connection.prepareStatement("DELETE FROM \"store_idle\" WHERE \"counted\" < ?");
+          PreparedStatement insert =
+              connection.prepareStatement("INSERT INTO \"store_idle\" VALUES (?, ?, ?, ?)")) {
+        delete.setLong(1, oldest);
+        delete.executeUpdate();
+        long number = first;
+        for (byte[] body : bodies) {
+          insert.setLong(1, number++);
+          insert.setLong(2, counted);
+          insert.setLong(3, knownTo);
+          insert.setBytes(4, body);
+          insert.addBatch();
+        }
+        insert.executeBatch();
+      }
+      return bodies.size();
+    });
     nextNumber += bodies.size();
   }
 

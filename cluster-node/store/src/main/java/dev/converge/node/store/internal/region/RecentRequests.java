@@ -95,25 +95,23 @@ public final class RecentRequests<T> {
       Name name, Function<@Nullable T, CompletionStage<T>> run, ToLongFunction<T> size) {
     long now = nanoTime.getAsLong();
     Known<T> mine = new Known<T>(name.fingerprint(), new CompletableFuture<>(), null, now, 0);
-    return Failures.attempt(
-        () -> {
-          Known<T> before = begin(name, mine);
-          if (before != null && before.unfinished() == null) {
-            return before.outcome();
-          }
-          Failures.attempt(() -> run.apply(before == null ? null : before.unfinished()))
-              .whenComplete(
-                  (result, error) -> {
-                    if (error == null) {
-                      ended(name.key(), mine, kept(mine, result, size.applyAsLong(result)));
-                      mine.outcome().complete(result);
-                    } else {
-                      ended(name.key(), mine, before);
-                      mine.outcome().completeExceptionally(error);
-                    }
-                  });
-          return mine.outcome();
-        });
+    return Failures.attempt(() -> {
+      Known<T> before = begin(name, mine);
+      if (before != null && before.unfinished() == null) {
+        return before.outcome();
+      }
+      Failures.attempt(() -> run.apply(before == null ? null : before.unfinished()))
+          .whenComplete((result, error) -> {
+            if (error == null) {
+              ended(name.key(), mine, kept(mine, result, size.applyAsLong(result)));
+              mine.outcome().complete(result);
+            } else {
+              ended(name.key(), mine, before);
+              mine.outcome().completeExceptionally(error);
+            }
+          });
+      return mine.outcome();
+    });
   }
 
   private @Nullable Known<T> kept(Known<T> mine, T result, long size) {

@@ -4,8 +4,8 @@ import dev.converge.node.store.Consistency;
 import dev.converge.node.store.internal.StoreShare;
 import dev.converge.node.store.internal.StoreWire;
 import dev.converge.node.store.internal.bucket.Buckets;
-import dev.converge.replica.remote.Region.Delivery;
 import dev.converge.replica.remote.Empty;
+import dev.converge.replica.remote.Region.Delivery;
 import dev.converge.replica.remote.Service;
 import dev.converge.replica.remote.Wire;
 import java.util.concurrent.CompletableFuture;
@@ -59,18 +59,17 @@ final class RegionConfirmations {
     return CONFIRM
         .withTimeout(CONFIRM.timeout().plus(consistency.timeout()))
         .call(shares.region, partition, new Confirm(receipt, consistency))
-        .handle(
-            (_, error) -> {
-              if (error == null) {
-                return null;
-              }
-              // Whatever has failed, the write is committed in this region.
-              throw StoreWire.unconfirmed(
-                  error,
-                  consistency,
-                  receipt.regions(),
-                  result,
-                  longer -> confirm(receipt, new Consistency(consistency.level(), longer), result));
-            });
+        .handle((_, error) -> {
+          if (error == null) {
+            return null;
+          }
+          // Whatever has failed, the write is committed in this region.
+          throw StoreWire.unconfirmed(
+              error,
+              consistency,
+              receipt.regions(),
+              result,
+              longer -> confirm(receipt, new Consistency(consistency.level(), longer), result));
+        });
   }
 }

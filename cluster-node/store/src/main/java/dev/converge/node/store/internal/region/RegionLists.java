@@ -62,16 +62,15 @@ final class RegionLists {
   CompletionStage<RegionStore.Page> page(
       List<String> prefixes, String after, int limit, long valueBytes) {
     return merged(prefixes, after, limit, valueBytes > 0, new ArrayList<>())
-        .thenCompose(
-            all -> {
-              List<Listed> page = fitting(all, valueBytes);
-              Optional<String> next =
-                  page.size() == all.size() && all.size() < limit
-                      ? Optional.empty()
-                      : Optional.of(page.getLast().key());
-              return (valueBytes > 0 ? withValues(page) : withoutValues(page))
-                  .thenApply(entries -> new RegionStore.Page(entries, next));
-            });
+        .thenCompose(all -> {
+          List<Listed> page = fitting(all, valueBytes);
+          Optional<String> next =
+              page.size() == all.size() && all.size() < limit
+                  ? Optional.empty()
+                  : Optional.of(page.getLast().key());
+          return (valueBytes > 0 ? withValues(page) : withoutValues(page))
+              .thenApply(entries -> new RegionStore.Page(entries, next));
+        });
   }
 
   private static List<Listed> fitting(List<Listed> all, long bytes) {
@@ -144,24 +143,22 @@ final class RegionLists {
     return Stages.all(
             byPartition.entrySet().stream()
                 .map(part -> entries(part.getKey(), part.getValue(), new ArrayList<>())))
-        .thenApply(
-            parts ->
-                parts.stream()
-                    .flatMap(List::stream)
-                    .sorted(Comparator.comparing(Entry::key, IdOrder.BY_CODE_POINT))
-                    .toList());
+        .thenApply(parts ->
+            parts.stream()
+                .flatMap(List::stream)
+                .sorted(Comparator.comparing(Entry::key, IdOrder.BY_CODE_POINT))
+                .toList());
   }
 
   private CompletionStage<List<Entry>> entries(
       int partition, List<String> keys, List<Entry> found) {
     return reads
         .first(partition, keys)
-        .thenCompose(
-            read -> {
-              read.forEach(change -> change.entry().ifPresent(found::add));
-              return read.size() == keys.size()
-                  ? CompletableFuture.completedFuture(found)
-                  : entries(partition, keys.subList(read.size(), keys.size()), found);
-            });
+        .thenCompose(read -> {
+          read.forEach(change -> change.entry().ifPresent(found::add));
+          return read.size() == keys.size()
+              ? CompletableFuture.completedFuture(found)
+              : entries(partition, keys.subList(read.size(), keys.size()), found);
+        });
   }
 }

@@ -4,19 +4,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.causal.CausalCrdt;
+import dev.converge.entity.internal.json.LazyJson;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
-import dev.converge.entity.internal.json.LazyJson;
-import dev.converge.node.store.internal.DuplicateRequestException;
 import dev.converge.node.store.Key;
-import dev.converge.node.store.internal.StoreShare;
 import dev.converge.node.store.StoreType;
+import dev.converge.node.store.internal.DuplicateRequestException;
+import dev.converge.node.store.internal.StoreShare;
 import dev.converge.node.store.internal.StoreWire;
 import dev.converge.node.store.internal.region.RecentRequests.Name;
 import dev.converge.pekko.PartitionUnavailableException;
-import dev.converge.replica.remote.Region.Delivery;
 import dev.converge.replica.remote.Empty;
+import dev.converge.replica.remote.Region.Delivery;
 import dev.converge.replica.remote.Service;
 import dev.converge.replica.remote.Wire;
 import dev.converge.replica.threads.Failures;
@@ -105,8 +105,7 @@ final class RegionOperations {
   private final ShareLocator shares;
 
   /** For all hosted partitions together, so that its limits are the worker's. */
-  private final RecentRequests<Results> recent =
-      new RecentRequests<>(System::nanoTime, _ -> false);
+  private final RecentRequests<Results> recent = new RecentRequests<>(System::nanoTime, _ -> false);
 
   RegionOperations(ShareLocator shares) {
     this.shares = shares;
@@ -143,25 +142,23 @@ final class RegionOperations {
         name == null || byPartition.size() == 1
             ? CompletableFuture.completedFuture(true)
             : Stages.all(byPartition.keySet().stream().map(it -> check(it, name)));
-    byPartition.forEach(
-        (partition, offsets) -> {
-          Write request =
-              new Write(
-                  Optional.ofNullable(name),
-                  operations.size() > 1,
-                  isAwaited,
-                  valueChars,
-                  offsets.stream().map(offset -> change(operations.get(offset))).toList());
-          checked
-              .thenCompose(_ -> WRITE.call(shares.region, partition, request))
-              .thenApply(Wire::reader)
-              .thenAccept(in -> offsets.forEach(offset -> read(in, results.get(offset))))
-              .exceptionally(
-                  error -> {
-                    offsets.forEach(offset -> fail(results.get(offset), Failures.cause(error)));
-                    return null;
-                  });
-        });
+    byPartition.forEach((partition, offsets) -> {
+      Write request =
+          new Write(
+              Optional.ofNullable(name),
+              operations.size() > 1,
+              isAwaited,
+              valueChars,
+              offsets.stream().map(offset -> change(operations.get(offset))).toList());
+      checked
+          .thenCompose(_ -> WRITE.call(shares.region, partition, request))
+          .thenApply(Wire::reader)
+          .thenAccept(in -> offsets.forEach(offset -> read(in, results.get(offset))))
+          .exceptionally(error -> {
+            offsets.forEach(offset -> fail(results.get(offset), Failures.cause(error)));
+            return null;
+          });
+    });
     return results;
   }
 
@@ -172,13 +169,12 @@ final class RegionOperations {
   private CompletionStage<Boolean> check(int partition, Name name) {
     return CHECK
         .call(shares.region, partition, name)
-        .handle(
-            (_, error) -> {
-              if (error != null && Failures.cause(error) instanceof DuplicateRequestException e) {
-                throw e;
-              }
-              return true;
-            })
+        .handle((_, error) -> {
+          if (error != null && Failures.cause(error) instanceof DuplicateRequestException e) {
+            throw e;
+          }
+          return true;
+        })
         .toCompletableFuture()
         .completeOnTimeout(true, CHECK_MILLIS, TimeUnit.MILLISECONDS);
   }

@@ -6,14 +6,14 @@ import dev.converge.node.store.Consistency;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.Entry;
 import dev.converge.node.store.Key;
-import dev.converge.node.store.internal.LocalStore;
 import dev.converge.node.store.Mutation;
+import dev.converge.node.store.StoreSession;
+import dev.converge.node.store.internal.LocalStore;
 import dev.converge.node.store.internal.NestedValues;
 import dev.converge.node.store.internal.NodeStore;
 import dev.converge.node.store.internal.ReplicatedStore;
 import dev.converge.node.store.internal.StoreCondition;
 import dev.converge.node.store.internal.StoreExport;
-import dev.converge.node.store.StoreSession;
 import dev.converge.node.store.internal.StoreShare;
 import dev.converge.node.store.internal.Takeover;
 import dev.converge.node.store.internal.TakeoverAttempt;
@@ -201,17 +201,15 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
     if (mutation instanceof Takeover<V> takeover) {
       return reads
           .retired(key.name(), takeover.from().name())
-          .thenCompose(
-              retired ->
-                  new TakeoverAttempt(takeover.from(), retired::contains)
-                      .run(this, key, takeover, consistency));
+          .thenCompose(retired ->
+              new TakeoverAttempt(takeover.from(), retired::contains)
+                  .run(this, key, takeover, consistency));
     }
     return order
         .run(key.name(), () -> updates.apply(key, mutation, isAwaited(consistency)))
-        .thenCompose(
-            done ->
-                done.receipt()
-                    .thenCompose(it -> confirmations.complete(it, consistency, done.value())));
+        .thenCompose(done ->
+            done.receipt()
+                .thenCompose(it -> confirmations.complete(it, consistency, done.value())));
   }
 
   private static boolean isAwaited(Consistency consistency) {

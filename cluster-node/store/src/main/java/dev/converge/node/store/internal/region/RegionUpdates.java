@@ -4,15 +4,15 @@ import dev.converge.crdt.Deltas;
 import dev.converge.crdt.causal.Causal;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.node.store.internal.CheckedUpdate;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.Mutation;
 import dev.converge.node.store.SequenceValue;
+import dev.converge.node.store.StoreType;
+import dev.converge.node.store.Writer;
+import dev.converge.node.store.internal.CheckedUpdate;
 import dev.converge.node.store.internal.StoreDatabaseException;
 import dev.converge.node.store.internal.StoreShare;
-import dev.converge.node.store.StoreType;
 import dev.converge.node.store.internal.StoreWire;
-import dev.converge.node.store.Writer;
 import dev.converge.node.store.internal.bucket.Buckets;
 import dev.converge.node.store.internal.bucket.Digest;
 import dev.converge.replica.remote.CallException;
@@ -266,11 +266,10 @@ final class RegionUpdates {
     return written
         .thenCompose(write -> WriteReceipt.of(share, write, request.isAwaited()))
         .<Verdict>thenApply(Accepted::new)
-        .exceptionallyCompose(
-            error ->
-                Failures.cause(error) instanceof Declined
-                    ? reserve(share, key)
-                    : CompletableFuture.failedFuture(error));
+        .exceptionallyCompose(error ->
+            Failures.cause(error) instanceof Declined
+                ? reserve(share, key)
+                : CompletableFuture.failedFuture(error));
   }
 
   /** Returns a new copy, and keeps the bucket's turn until its delta arrives or time is up. */
@@ -288,13 +287,12 @@ final class RegionUpdates {
               response.complete(copy);
               return used.completeOnTimeout(false, RESERVATION.toMillis(), TimeUnit.MILLISECONDS);
             })
-        .whenComplete(
-            (_, error) -> {
-              reservations.remove(reservation);
-              if (error != null) {
-                response.completeExceptionally(error);
-              }
-            });
+        .whenComplete((_, error) -> {
+          reservations.remove(reservation);
+          if (error != null) {
+            response.completeExceptionally(error);
+          }
+        });
     return response;
   }
 }

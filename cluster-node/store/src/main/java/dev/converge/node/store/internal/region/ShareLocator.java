@@ -48,11 +48,10 @@ final class ShareLocator {
       return elsewhere.get();
     }
     return Failures.attempt(() -> here.apply(share.get()))
-        .exceptionallyCompose(
-            error ->
-                Failures.cause(error) instanceof PartitionUnavailableException
-                    ? elsewhere.get()
-                    : CompletableFuture.failedFuture(error));
+        .exceptionallyCompose(error ->
+            Failures.cause(error) instanceof PartitionUnavailableException
+                ? elsewhere.get()
+                : CompletableFuture.failedFuture(error));
   }
 
   /**

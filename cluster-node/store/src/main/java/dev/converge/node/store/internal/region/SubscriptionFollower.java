@@ -115,17 +115,16 @@ final class SubscriptionFollower implements Subscription.Subscriber {
   }
 
   void add(RegionSubscription watch) {
-    executor.execute(
-        () -> {
-          subscribers.add(watch);
-          if (watch.isPrefix) {
-            scans.add(new Scan(watch.name, List.of(watch)));
-          } else {
-            mark(watch.name).add(watch);
-          }
-          polls.start();
-          startReading();
-        });
+    executor.execute(() -> {
+      subscribers.add(watch);
+      if (watch.isPrefix) {
+        scans.add(new Scan(watch.name, List.of(watch)));
+      } else {
+        mark(watch.name).add(watch);
+      }
+      polls.start();
+      startReading();
+    });
     watch.ended().thenRun(() -> executor.execute(() -> remove(watch)));
   }
 

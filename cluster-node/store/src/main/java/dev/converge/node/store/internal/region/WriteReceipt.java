@@ -55,12 +55,11 @@ record WriteReceipt(boolean isSaved, int regions, int bucket, long base, ByteStr
   private static long base(LocalBucket.Step step, ReplicaId own) {
     long[] first = {Buckets.context(step.after()).next(own).sequence()};
     Buckets.store(step.delta())
-        .forEachDotParts(
-            (replica, sequence) -> {
-              if (replica.equals(own)) {
-                first[0] = Math.min(first[0], sequence);
-              }
-            });
+        .forEachDotParts((replica, sequence) -> {
+          if (replica.equals(own)) {
+            first[0] = Math.min(first[0], sequence);
+          }
+        });
     return first[0] - 1;
   }
 }

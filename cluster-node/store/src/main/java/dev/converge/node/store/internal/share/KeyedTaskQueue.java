@@ -29,15 +29,14 @@ public final class KeyedTaskQueue<K> {
         () ->
             CompletableFuture.completedFuture(task)
                 .thenCompose(Supplier::get) // whatever the task throws, its turn ends
-                .whenComplete(
-                    (value, error) -> {
-                      startNext(key);
-                      if (error == null) {
-                        result.complete(value);
-                      } else {
-                        result.completeExceptionally(error);
-                      }
-                    });
+                .whenComplete((value, error) -> {
+                  startNext(key);
+                  if (error == null) {
+                    result.complete(value);
+                  } else {
+                    result.completeExceptionally(error);
+                  }
+                });
     if (begin(key, turn)) {
       turn.run();
     }

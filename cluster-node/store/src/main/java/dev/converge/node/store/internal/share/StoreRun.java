@@ -55,23 +55,20 @@ public record StoreRun(long runStart, boolean isSealed) {
    * @param fresh the number for a new process run
    */
   public static StoreRun begin(PartitionTables tables, long fresh) throws SQLException {
-    return tables.write(
-        connection -> {
-          StoreRun run = next(connection, tables.previousOwner(), fresh);
-          try (Statement delete = connection.createStatement();
-              PreparedStatement insert =
-                  connection.prepareStatement(
-                      "INSERT INTO store_run VALUES (1, ?, ?, ?, "
-                          + SERVER
-                          + ", txid_current())")) {
-            delete.executeUpdate("DELETE FROM store_run");
-            insert.setLong(1, run.runStart);
-            insert.setBoolean(2, run.isSealed);
-            insert.setLong(3, tables.owner());
-            insert.executeUpdate();
-          }
-          return run;
-        });
+    return tables.write(connection -> {
+      StoreRun run = next(connection, tables.previousOwner(), fresh);
+      try (Statement delete = connection.createStatement();
+          PreparedStatement insert =
+              connection.prepareStatement(
+                  "INSERT INTO store_run VALUES (1, ?, ?, ?, " + SERVER + ", txid_current())")) {
+        delete.executeUpdate("DELETE FROM store_run");
+        insert.setLong(1, run.runStart);
+        insert.setBoolean(2, run.isSealed);
+        insert.setLong(3, tables.owner());
+        insert.executeUpdate();
+      }
+      return run;
+    });
   }
 
   private static StoreRun next(Connection connection, long previousOwner, long fresh)
@@ -92,15 +89,14 @@ public record StoreRun(long runStart, boolean isSealed) {
 
   /** Records that the gap before the present process run is closed in every bucket. */
   public static void markSealed(PartitionTables tables) throws SQLException {
-    tables.write(
-        connection -> {
-          try (PreparedStatement update =
-              connection.prepareStatement(
-                  "UPDATE store_run SET sealed = true, written_by = txid_current() WHERE "
-                      + IS_INTACT)) {
-            update.setLong(1, tables.owner());
-            return update.executeUpdate();
-          }
-        });
+    tables.write(connection -> {
+      try (PreparedStatement update =
+          connection.prepareStatement(
+              "UPDATE store_run SET sealed = true, written_by = txid_current() WHERE "
+                  + IS_INTACT)) {
+        update.setLong(1, tables.owner());
+        return update.executeUpdate();
+      }
+    });
   }
 }

@@ -56,15 +56,12 @@ public final class RightsLedger {
       ReplicaId writer = e.getKey().replica();
       e.getValue()
           .given()
-          .forEach(
-              (to, n) ->
-                  edges.merge(new Edge(writer, to.birth(), to.replica()), n, BigInteger::max));
+          .forEach((to, n) ->
+              edges.merge(new Edge(writer, to.birth(), to.replica()), n, BigInteger::max));
       e.getValue()
           .received()
-          .forEach(
-              (from, n) ->
-                  recorded.merge(
-                      new Edge(from.replica(), from.birth(), writer), n, BigInteger::max));
+          .forEach((from, n) ->
+              recorded.merge(new Edge(from.replica(), from.birth(), writer), n, BigInteger::max));
     }
     recorded.forEach((edge, amount) -> edges.merge(edge, amount, BigInteger::max));
     Map<ReplicaId, BigInteger> income = new HashMap<>();
@@ -75,23 +72,21 @@ public final class RightsLedger {
           writer, e.getValue().net().subtract(given(writer, e.getValue())), BigInteger::add);
     }
     Map<ReplicaId, BigInteger> taken = new HashMap<>();
-    edges.forEach(
-        (edge, amount) -> {
-          balances.merge(edge.receiver(), amount, BigInteger::add);
-          if (edge.birth() != CLAIM) {
-            income.merge(edge.receiver(), amount, BigInteger::add);
-          }
-          if (edge.birth() == TAKEN) {
-            taken.merge(edge.giver(), amount, BigInteger::add);
-          }
-        });
-    taken.forEach(
-        (replica, amount) -> {
-          // Capped, because a removal may have deleted the rows that the rights came from.
-          BigInteger charged = amount.min(income.getOrDefault(replica, ZERO));
-          balances.merge(replica, charged.negate(), BigInteger::add);
-          debts.put(replica, balance(replica).negate().max(ZERO));
-        });
+    edges.forEach((edge, amount) -> {
+      balances.merge(edge.receiver(), amount, BigInteger::add);
+      if (edge.birth() != CLAIM) {
+        income.merge(edge.receiver(), amount, BigInteger::add);
+      }
+      if (edge.birth() == TAKEN) {
+        taken.merge(edge.giver(), amount, BigInteger::add);
+      }
+    });
+    taken.forEach((replica, amount) -> {
+      // Capped, because a removal may have deleted the rows that the rights came from.
+      BigInteger charged = amount.min(income.getOrDefault(replica, ZERO));
+      balances.merge(replica, charged.negate(), BigInteger::add);
+      debts.put(replica, balance(replica).negate().max(ZERO));
+    });
   }
 
   /** Returns what a row of {@code writer} has given, as far as it or a receiver records it. */
@@ -155,12 +150,11 @@ public final class RightsLedger {
   /** Returns the transfers that a replica may record as received. */
   public Map<Side, BigInteger> receivable(ReplicaId replica) {
     Map<Side, BigInteger> receivable = new HashMap<>();
-    edges.forEach(
-        (edge, amount) -> {
-          if (edge.isTransfer() && edge.receiver().equals(replica)) {
-            receivable.put(new Side(edge.giver(), edge.birth()), amount.subtract(withheld(edge)));
-          }
-        });
+    edges.forEach((edge, amount) -> {
+      if (edge.isTransfer() && edge.receiver().equals(replica)) {
+        receivable.put(new Side(edge.giver(), edge.birth()), amount.subtract(withheld(edge)));
+      }
+    });
     receivable.values().removeIf(amount -> amount.signum() == 0);
     return receivable;
   }
@@ -173,9 +167,8 @@ public final class RightsLedger {
   /** Returns the replicas that are in the middle of taking over from {@code retired}. */
   public List<ReplicaId> claimants(ReplicaId retired) {
     return edges.keySet().stream()
-        .filter(
-            edge ->
-                edge.birth() == CLAIM && edge.giver().equals(retired) && amount(edge).testBit(0))
+        .filter(edge ->
+            edge.birth() == CLAIM && edge.giver().equals(retired) && amount(edge).testBit(0))
         .map(Edge::receiver)
         .toList();
   }

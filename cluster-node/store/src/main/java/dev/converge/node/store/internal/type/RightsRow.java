@@ -157,11 +157,10 @@ public record RightsRow(
 
   private static void write(BinaryWriter out, SortedMap<Side, BigInteger> sides) {
     out.writeVarint(sides.size());
-    sides.forEach(
-        (side, amount) -> {
-          out.writeString(side.replica().name()).writeVarint(side.replica().incarnation());
-          out.writeVarint(side.birth()).writeBigInteger(amount);
-        });
+    sides.forEach((side, amount) -> {
+      out.writeString(side.replica().name()).writeVarint(side.replica().incarnation());
+      out.writeVarint(side.birth()).writeBigInteger(amount);
+    });
   }
 
   /** Reads what {@link #write} wrote. */

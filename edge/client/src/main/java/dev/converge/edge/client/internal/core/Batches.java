@@ -2,9 +2,8 @@ package dev.converge.edge.client.internal.core;
 
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
-
-import dev.converge.edge.protocol.internal.BatchPart;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.BatchPart;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -67,14 +66,13 @@ public final class Batches {
     Session session = step.session;
     boolean[] isStuck = {false};
     if (session != null && step.batches.blocked() > MAX_BLOCKED) {
-      step.queue.forEachOpen(
-          (seq, write) -> {
-            Queued needed = Dependencies.awaited(step, write);
-            isStuck[0] |=
-                !Planner.isRead(write, session)
-                    || step.pacing.restricts(write)
-                    || (needed != null && needed.status() == Status.ASKED);
-          });
+      step.queue.forEachOpen((seq, write) -> {
+        Queued needed = Dependencies.awaited(step, write);
+        isStuck[0] |=
+            !Planner.isRead(write, session)
+                || step.pacing.restricts(write)
+                || (needed != null && needed.status() == Status.ASKED);
+      });
     }
     return isStuck[0];
   }

@@ -2,7 +2,6 @@ package dev.converge.edge.client.internal.core;
 
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Queued;
-
 import dev.converge.edge.client.internal.value.ClusterFacts;
 import dev.converge.edge.client.internal.value.TrackedEntity;
 import java.util.List;

@@ -3,7 +3,6 @@ package dev.converge.edge.client.internal.core;
 import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
-
 import dev.converge.pekko.SessionToken;
 import java.util.HashSet;
 import java.util.Set;
@@ -72,22 +71,21 @@ final class Dependencies {
       return;
     }
     Set<Long> all = new HashSet<>(failed);
-    step.queue.forEachOpen(
-        (seq, write) -> {
-          long needs = write.handling().needs();
-          if (needs == 0 || write.lastTry() != 0) {
-            return;
-          }
-          Queued creation = creation(step, write);
-          long cause = all.contains(needs) || creation == null ? needs : creation.seq();
-          if (all.contains(cause)) {
-            all.add(seq);
-            step.put(
-                write.left(
-                    Status.REFUSED,
-                    RULE,
-                    "the write depends on write " + cause + ", which was refused or dropped"));
-          }
-        });
+    step.queue.forEachOpen((seq, write) -> {
+      long needs = write.handling().needs();
+      if (needs == 0 || write.lastTry() != 0) {
+        return;
+      }
+      Queued creation = creation(step, write);
+      long cause = all.contains(needs) || creation == null ? needs : creation.seq();
+      if (all.contains(cause)) {
+        all.add(seq);
+        step.put(
+            write.left(
+                Status.REFUSED,
+                RULE,
+                "the write depends on write " + cause + ", which was refused or dropped"));
+      }
+    });
   }
 }

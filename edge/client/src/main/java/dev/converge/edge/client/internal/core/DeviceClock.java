@@ -1,7 +1,6 @@
 package dev.converge.edge.client.internal.core;
 
 import dev.converge.edge.client.core.Queued;
-
 import dev.converge.edge.client.internal.value.Moment;
 import dev.converge.edge.protocol.internal.WriteItem.Corrected;
 

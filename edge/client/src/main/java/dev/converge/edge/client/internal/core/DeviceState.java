@@ -1,5 +1,6 @@
 package dev.converge.edge.client.internal.core;
 
+import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.core.NetworkQuality;
@@ -10,8 +11,6 @@ import dev.converge.edge.client.core.SetAside;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.SyncError;
-
-import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.client.internal.value.ClusterFacts;
 import dev.converge.edge.client.internal.value.DeviceIdentity;
 import dev.converge.edge.client.internal.value.Moment;
@@ -211,18 +210,17 @@ public record DeviceState(
                     ranges.findKey((range, isLacking) -> range.type().equals(type)) != null
                         || entities.findKey((name, tracked) -> name.type().equals(type)) != null));
     Set<EntityName> waiting = new HashSet<>();
-    queue.forEachOpen(
-        (seq, write) -> {
-          EntityName name = write.entity();
-          if (write.isHeld() && write.place() == null && waiting.add(name)) {
-            all.add(
-                new SetAside(
-                    name.type(),
-                    name.id(),
-                    false,
-                    new SyncError(SyncError.WAITING, String.valueOf(write.why()))));
-          }
-        });
+    queue.forEachOpen((seq, write) -> {
+      EntityName name = write.entity();
+      if (write.isHeld() && write.place() == null && waiting.add(name)) {
+        all.add(
+            new SetAside(
+                name.type(),
+                name.id(),
+                false,
+                new SyncError(SyncError.WAITING, String.valueOf(write.why()))));
+      }
+    });
     return all;
   }
 
@@ -284,11 +282,10 @@ public record DeviceState(
     return session != null
         && session
                 .inFlight()
-                .findKey(
-                    (seq, tried) -> {
-                      Queued write = queue.get(seq);
-                      return write != null && write.entity().equals(name);
-                    })
+                .findKey((seq, tried) -> {
+                  Queued write = queue.get(seq);
+                  return write != null && write.entity().equals(name);
+                })
             != null;
   }
 

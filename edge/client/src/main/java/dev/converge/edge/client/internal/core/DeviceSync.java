@@ -3,7 +3,6 @@ package dev.converge.edge.client.internal.core;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Phase;
 import dev.converge.edge.client.core.SyncError;
-
 import dev.converge.edge.client.internal.value.Moment;
 import dev.converge.edge.protocol.Frame;
 import java.util.List;

@@ -1,17 +1,16 @@
 package dev.converge.edge.client.internal.core;
 
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.SyncError;
-
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.client.internal.value.TrackedEntity;
+import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.Digest;
 import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.pekko.SessionToken;
 import java.util.HashMap;
 import java.util.List;
@@ -40,15 +39,14 @@ final class Divergence {
     step.mustScrub |= reset.removed();
     step.reloadRanges(range -> true);
     SessionToken kept = reset.kept() == null ? null : step.tokens.parse(reset.kept());
-    step.entities.forEach(
-        (name, tracked) -> {
-          if (tracked.time() == 0) {
-            step.discard(name);
-          } else {
-            step.keepProvisionally(
-                name, tracked, kept == null ? tracked.seen() : meet(tracked.seen(), kept));
-          }
-        });
+    step.entities.forEach((name, tracked) -> {
+      if (tracked.time() == 0) {
+        step.discard(name);
+      } else {
+        step.keepProvisionally(
+            name, tracked, kept == null ? tracked.seen() : meet(tracked.seen(), kept));
+      }
+    });
     if (kept != null) {
       Map<SessionToken, SessionToken> cut = new HashMap<>();
       List<Queued> writes = step.queue.done();
@@ -89,13 +87,12 @@ final class Divergence {
   private static SessionToken meet(SessionToken one, SessionToken other) {
     Map<ReplicaId, Long> lower = new HashMap<>();
     one.positions()
-        .forEach(
-            (replica, lsn) -> {
-              long shared = Math.min(lsn, other.positions().get(replica));
-              if (shared > 0) {
-                lower.put(replica, shared);
-              }
-            });
+        .forEach((replica, lsn) -> {
+          long shared = Math.min(lsn, other.positions().get(replica));
+          if (shared > 0) {
+            lower.put(replica, shared);
+          }
+        });
     return SessionToken.of(VersionVector.of(lower));
   }
 

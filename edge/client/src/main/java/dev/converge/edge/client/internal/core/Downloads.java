@@ -5,10 +5,9 @@ import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Phase;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
-
 import dev.converge.edge.client.internal.value.TrackedEntity;
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.pekko.SessionToken;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,21 +35,20 @@ final class Downloads {
     Session session = Objects.requireNonNull(step.session);
     int most = step.pacing.down().size() / STATE;
     TreeSet<EntityName> names = new TreeSet<>();
-    step.entities.forEach(
-        (name, tracked) -> {
-          if (tracked.isBehind()
-              && (names.size() < most || name.compareTo(names.last()) < 0)
-              && !(tracked.isProvisional() && isBeingListed(step, name))
-              && !step.transfers.skipped().contains(name)
-              && step.health.isWorthRequesting(name, step.link)
-              && !(isInterim && awaitsUpload(step, name, tracked))
-              && step.queue.of(name).stream().noneMatch(Queued::isUnsure)) {
-            names.add(name);
-            if (names.size() > most) {
-              names.pollLast();
-            }
-          }
-        });
+    step.entities.forEach((name, tracked) -> {
+      if (tracked.isBehind()
+          && (names.size() < most || name.compareTo(names.last()) < 0)
+          && !(tracked.isProvisional() && isBeingListed(step, name))
+          && !step.transfers.skipped().contains(name)
+          && step.health.isWorthRequesting(name, step.link)
+          && !(isInterim && awaitsUpload(step, name, tracked))
+          && step.queue.of(name).stream().noneMatch(Queued::isUnsure)) {
+        names.add(name);
+        if (names.size() > most) {
+          names.pollLast();
+        }
+      }
+    });
     long ask = ++step.counter;
     step.session = session.requesting(ask, false);
     step.schedule = step.schedule.fetching(isInterim);
@@ -97,9 +95,8 @@ final class Downloads {
   static boolean lacksAny(SyncStep step) {
     return !step.connection.suspects().isEmpty()
         || step.ranges.findKey((range, isLacking) -> isLacking) != null
-        || step.entities.findKey(
-                (name, tracked) ->
-                    tracked.isBehind() && step.health.isWorthRequesting(name, step.link))
+        || step.entities.findKey((name, tracked) ->
+            tracked.isBehind() && step.health.isWorthRequesting(name, step.link))
             != null;
   }
 
@@ -255,19 +252,17 @@ final class Downloads {
   private static void caughtUp(SyncStep step, Frame.Changes changes) {
     long before = step.finalTo;
     step.finalTo = changes.finalTo();
-    step.entities.forEach(
-        (name, tracked) -> {
-          if (tracked.time() > before && tracked.time() <= step.finalTo) {
-            step.publish(new News.Changed(name)); // its state is now final
-          }
-        });
+    step.entities.forEach((name, tracked) -> {
+      if (tracked.time() > before && tracked.time() <= step.finalTo) {
+        step.publish(new News.Changed(name)); // its state is now final
+      }
+    });
     if (step.session != null && changes.ask() == step.session.pendingRequest()) {
-      step.ranges.forEach(
-          (range, isLacking) -> {
-            if (isLacking && isInHello(step, range) && !step.health.isUnknown(range.type())) {
-              step.ranges = step.ranges.put(range, false);
-            }
-          });
+      step.ranges.forEach((range, isLacking) -> {
+        if (isLacking && isInHello(step, range) && !step.health.isUnknown(range.type())) {
+          step.ranges = step.ranges.put(range, false);
+        }
+      });
     }
   }
 }

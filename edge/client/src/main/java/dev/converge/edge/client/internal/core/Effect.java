@@ -1,18 +1,17 @@
 package dev.converge.edge.client.internal.core;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Queued;
-
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.internal.value.ClusterFacts;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.WriteName;
 import dev.converge.edge.protocol.internal.BatchPart;
 import dev.converge.edge.protocol.internal.Checksum;
 import dev.converge.edge.protocol.internal.EntityState;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.Parts;
 import dev.converge.edge.protocol.internal.WriteItem;
-import dev.converge.edge.protocol.WriteName;
 import dev.converge.pekko.SessionToken;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,7 @@
 package dev.converge.edge.client.internal.core;
 
-import dev.converge.edge.client.core.EntityName;
-
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,7 @@
 package dev.converge.edge.client.internal.core;
 
-import dev.converge.edge.client.core.EntityName;
-
 import dev.converge.crdt.persistent.PersistentMap;
+import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.protocol.internal.Filter;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,27 +23,24 @@ final class Filters {
       PersistentMap<EntityRange, Boolean> ranges,
       boolean isLackingOnly) {
     Map<String, List<String>> byType = new TreeMap<>();
-    names.forEach(
-        name -> {
-          // An earlier release stored any id, and a gateway rejects the whole frame for a bad one.
-          if (EntityIds.isValid(name.id())) {
-            byType.computeIfAbsent(name.type(), type -> new ArrayList<>()).add(name.id());
-          }
-        });
+    names.forEach(name -> {
+      // An earlier release stored any id, and a gateway rejects the whole frame for a bad one.
+      if (EntityIds.isValid(name.id())) {
+        byType.computeIfAbsent(name.type(), type -> new ArrayList<>()).add(name.id());
+      }
+    });
     List<Filter> filters = new ArrayList<>();
-    byType.forEach(
-        (type, ids) ->
-            filters.add(
-                names.size() > Filter.MAX_IDS && ids.size() > Filter.MAX_IDS / byType.size()
-                    ? Filter.all(type, common(ids.get(0), ids.get(ids.size() - 1)))
-                    : new Filter(type, new TreeSet<>(ids))));
+    byType.forEach((type, ids) ->
+        filters.add(
+            names.size() > Filter.MAX_IDS && ids.size() > Filter.MAX_IDS / byType.size()
+                ? Filter.all(type, common(ids.get(0), ids.get(ids.size() - 1)))
+                : new Filter(type, new TreeSet<>(ids))));
     SortedSet<EntityRange> all = new TreeSet<>();
-    ranges.forEach(
-        (range, isLacking) -> {
-          if ((isLacking || !isLackingOnly) && EntityIds.isValidPrefix(range.prefix())) {
-            all.add(range);
-          }
-        });
+    ranges.forEach((range, isLacking) -> {
+      if ((isLacking || !isLackingOnly) && EntityIds.isValidPrefix(range.prefix())) {
+        all.add(range);
+      }
+    });
     all.forEach(range -> filters.add(range.filter()));
     return filters;
   }

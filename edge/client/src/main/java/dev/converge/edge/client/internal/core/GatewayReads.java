@@ -4,10 +4,9 @@ import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Phase;
 import dev.converge.edge.client.core.SyncError;
-
 import dev.converge.edge.client.internal.value.TrackedEntity;
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.EntityState;
 
 /** Runs the application's reads that need a gateway. Each ends with a state or an error. */
 final class GatewayReads {
@@ -45,13 +44,12 @@ final class GatewayReads {
   }
 
   static void resend(SyncStep step, boolean isParkedOnly) {
-    step.asks.forEach(
-        (number, open) -> {
-          if (open.isParked() || !isParkedOnly) {
-            step.asks = step.asks.put(number, new Open(open.read(), open.deadline(), false));
-            send(step, open.read());
-          }
-        });
+    step.asks.forEach((number, open) -> {
+      if (open.isParked() || !isParkedOnly) {
+        step.asks = step.asks.put(number, new Open(open.read(), open.deadline(), false));
+        send(step, open.read());
+      }
+    });
   }
 
   private static void send(SyncStep step, Input.Read read) {
@@ -120,15 +118,14 @@ final class GatewayReads {
   }
 
   static void expire(SyncStep step) {
-    step.asks.forEach(
-        (number, open) -> {
-          if (open.deadline() <= step.now.steady()) {
-            fail(
-                step,
-                number,
-                new SyncError(SyncError.TIMEOUT, "no usable response within the read timeout"));
-          }
-        });
+    step.asks.forEach((number, open) -> {
+      if (open.deadline() <= step.now.steady()) {
+        fail(
+            step,
+            number,
+            new SyncError(SyncError.TIMEOUT, "no usable response within the read timeout"));
+      }
+    });
   }
 
   static void failAll(SyncStep step, SyncError error) {

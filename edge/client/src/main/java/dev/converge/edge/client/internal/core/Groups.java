@@ -2,12 +2,11 @@ package dev.converge.edge.client.internal.core;
 
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Queued;
-
 import dev.converge.edge.client.internal.value.TrackedEntity;
+import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.GroupSums;
 import dev.converge.pekko.SessionToken;
 import java.util.ArrayList;
@@ -51,16 +50,15 @@ final class Groups {
   static void changed(SyncStep step, Frame.Access access) {
     step.facts = step.facts.withAccess(access);
     Set<String> own = new HashSet<>(access.groups());
-    step.entities.forEach(
-        (name, tracked) -> {
-          List<String> kept = new ArrayList<>(tracked.groups());
-          kept.retainAll(own);
-          if (!kept.isEmpty()) {
-            step.regroup(name, kept);
-          } else if (tracked.hasState()) {
-            remove(step, name, tracked, tracked.isBehind());
-          }
-        });
+    step.entities.forEach((name, tracked) -> {
+      List<String> kept = new ArrayList<>(tracked.groups());
+      kept.retainAll(own);
+      if (!kept.isEmpty()) {
+        step.regroup(name, kept);
+      } else if (tracked.hasState()) {
+        remove(step, name, tracked, tracked.isBehind());
+      }
+    });
   }
 
   /**
@@ -108,16 +106,12 @@ final class Groups {
    */
   static void requestUnconfirmed(SyncStep step) {
     if (govern(step)) {
-      step.queue.forEachOpen(
-          (seq, write) -> {
-            TrackedEntity tracked = step.entities.get(write.entity());
-            if (write.isOnTop()
-                && write.place() != null
-                && tracked != null
-                && !tracked.isBehind()) {
-              step.behind(write.entity(), tracked);
-            }
-          });
+      step.queue.forEachOpen((seq, write) -> {
+        TrackedEntity tracked = step.entities.get(write.entity());
+        if (write.isOnTop() && write.place() != null && tracked != null && !tracked.isBehind()) {
+          step.behind(write.entity(), tracked);
+        }
+      });
     }
   }
 
@@ -140,22 +134,19 @@ final class Groups {
   /** Finds the states that may have left a group without notice, by the gateway's sums. */
   static void compare(SyncStep step, List<Filter> want, List<Frame.Sum> sums) {
     GroupSums own = new GroupSums(want);
-    step.entities.forEach(
-        (name, tracked) -> {
-          if (tracked.time() != 0) {
-            own.add(name.type(), name.id(), tracked.groups());
-          }
-        });
+    step.entities.forEach((name, tracked) -> {
+      if (tracked.time() != 0) {
+        own.add(name.type(), name.id(), tracked.groups());
+      }
+    });
     GroupSums.Difference difference = own.differenceFrom(sums);
     List<EntityName> suspects = new ArrayList<>();
     if (!difference.isEmpty()) {
-      step.entities.forEach(
-          (name, tracked) -> {
-            if (tracked.time() != 0
-                && difference.isSuspect(name.type(), name.id(), tracked.groups())) {
-              suspects.add(name);
-            }
-          });
+      step.entities.forEach((name, tracked) -> {
+        if (tracked.time() != 0 && difference.isSuspect(name.type(), name.id(), tracked.groups())) {
+          suspects.add(name);
+        }
+      });
     }
     Collections.sort(suspects);
     step.connection = step.connection.suspecting(suspects, 0);

@@ -1,13 +1,12 @@
 package dev.converge.edge.client.internal.core;
 
+import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.SetAside;
 import dev.converge.edge.client.core.SyncError;
-
-import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.client.internal.value.DeviceIdentity;
-import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.Filter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

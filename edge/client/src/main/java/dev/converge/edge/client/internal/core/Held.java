@@ -1,8 +1,7 @@
 package dev.converge.edge.client.internal.core;
 
-import dev.converge.edge.client.core.Queued;
-
 import dev.converge.crdt.persistent.PersistentSet;
+import dev.converge.edge.client.core.Queued;
 import java.util.List;
 
 /**

@@ -6,7 +6,6 @@ import dev.converge.edge.client.core.NetworkQuality;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.SyncError;
-
 import dev.converge.edge.protocol.Frame;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,7 @@
 package dev.converge.edge.client.internal.core;
 
-import dev.converge.edge.client.core.EntityName;
-
 import dev.converge.crdt.persistent.PersistentMap;
+import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.protocol.Frame;
 import java.util.List;
 

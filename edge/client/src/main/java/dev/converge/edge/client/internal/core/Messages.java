@@ -5,10 +5,9 @@ import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Phase;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.SyncError;
-
 import dev.converge.edge.client.internal.value.DeviceIdentity;
-import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.Capabilities;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -28,21 +27,19 @@ final class Messages {
     step.isStale = false;
     step.connection = step.connection.withRanges(step.ranges);
     SortedSet<EntityName> names = new TreeSet<>();
-    step.entities.forEach(
-        (name, tracked) -> {
-          if (!tracked.isMatch() && !step.isInRange(name)) {
-            names.add(name);
-          }
-        });
+    step.entities.forEach((name, tracked) -> {
+      if (!tracked.isMatch() && !step.isInRange(name)) {
+        names.add(name);
+      }
+    });
     int[] pending = {0};
     long[] oldest = {step.now.wall()};
-    step.queue.forEachOpen(
-        (seq, write) -> {
-          if (write.status() == Status.PENDING || write.isUnsure()) {
-            pending[0]++;
-            oldest[0] = Math.min(oldest[0], write.at());
-          }
-        });
+    step.queue.forEachOpen((seq, write) -> {
+      if (write.status() == Status.PENDING || write.isUnsure()) {
+        pending[0]++;
+        oldest[0] = Math.min(oldest[0], write.at());
+      }
+    });
     DeviceIdentity self = step.self;
     step.send(
         new Effect.Send(

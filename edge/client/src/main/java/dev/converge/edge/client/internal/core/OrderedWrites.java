@@ -3,7 +3,6 @@ package dev.converge.edge.client.internal.core;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
-
 import dev.converge.edge.protocol.internal.Capabilities;
 import java.util.HashMap;
 import java.util.HashSet;

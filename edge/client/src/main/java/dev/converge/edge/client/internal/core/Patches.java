@@ -1,10 +1,9 @@
 package dev.converge.edge.client.internal.core;
 
 import dev.converge.edge.client.core.EntityName;
-
 import dev.converge.edge.client.internal.value.TrackedEntity;
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.EntityState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

@@ -1,11 +1,10 @@
 package dev.converge.edge.client.internal.core;
 
+import dev.converge.crdt.persistent.PersistentLongMap;
+import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Queued;
-
-import dev.converge.crdt.persistent.PersistentLongMap;
-import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.protocol.WriteName;
 import java.util.ArrayList;
 import java.util.List;
@@ -136,15 +135,14 @@ public final class PendingQueue {
   /** Passes those units to a visitor, until that returns false. */
   void visitOpenUnits(Predicate<List<Queued>> visitor) {
     long[] last = {0};
-    open.anyMatch(
-        write -> {
-          if (write.seq() <= last[0]) {
-            return false;
-          }
-          List<Queued> unit = unit(write);
-          last[0] = unit.get(unit.size() - 1).seq();
-          return !visitor.test(unit);
-        });
+    open.anyMatch(write -> {
+      if (write.seq() <= last[0]) {
+        return false;
+      }
+      List<Queued> unit = unit(write);
+      last[0] = unit.get(unit.size() - 1).seq();
+      return !visitor.test(unit);
+    });
   }
 
   /** Returns the write with that number, or null. */

@@ -1,12 +1,11 @@
 package dev.converge.edge.client.internal.core;
 
+import dev.converge.crdt.persistent.PersistentLongMap;
+import dev.converge.crdt.persistent.PersistentSet;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
-
-import dev.converge.crdt.persistent.PersistentLongMap;
-import dev.converge.crdt.persistent.PersistentSet;
 import dev.converge.edge.client.internal.value.TrackedEntity;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.Limits;
@@ -175,16 +174,15 @@ final class Planner {
   private void takeByEntity(Priority priority) {
     step.queue
         .open(priority)
-        .anyMatch(
-            write -> {
-              if (isToGo.test(write) && isNew(write)) {
-                Queued next = lastLike(write);
-                while (next != null && isNew(next)) {
-                  next = takeUpTo(next);
-                }
-              }
-              return isFull;
-            });
+        .anyMatch(write -> {
+          if (isToGo.test(write) && isNew(write)) {
+            Queued next = lastLike(write);
+            while (next != null && isNew(next)) {
+              next = takeUpTo(next);
+            }
+          }
+          return isFull;
+        });
   }
 
   private void takeInOrder(Priority priority) {
@@ -194,20 +192,19 @@ final class Planner {
     }
     OrderedWrites waiting = new OrderedWrites(step);
     long last = own.lastKey();
-    step.queue.visitOpenUnits(
-        unit -> {
-          if (unit.get(0).seq() > last) {
-            return false;
-          }
-          if (any(unit, isToGo) && isDue(unit, priority)) {
-            if (any(unit, write -> waiting.includes(write) || mustWait(write))) {
-              waiting.addWaiting(unit);
-            } else {
-              take(unit);
-            }
-          }
-          return !isFull;
-        });
+    step.queue.visitOpenUnits(unit -> {
+      if (unit.get(0).seq() > last) {
+        return false;
+      }
+      if (any(unit, isToGo) && isDue(unit, priority)) {
+        if (any(unit, write -> waiting.includes(write) || mustWait(write))) {
+          waiting.addWaiting(unit);
+        } else {
+          take(unit);
+        }
+      }
+      return !isFull;
+    });
   }
 
   /** Unlike a stream, costs next to nothing for each of the sent writes that a plan passes. */

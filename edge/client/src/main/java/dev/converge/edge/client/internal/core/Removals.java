@@ -5,7 +5,6 @@ import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.SyncError;
-
 import dev.converge.edge.client.internal.value.TrackedEntity;
 import dev.converge.edge.protocol.Frame;
 import java.util.HashMap;
@@ -82,16 +81,14 @@ final class Removals {
     if (before == null || now == null || before.denied().isEmpty()) {
       return;
     }
-    step.reloadRanges(
-        range ->
-            before.denied().contains(range.filter()) && !now.denied().contains(range.filter()));
-    step.entities.forEach(
-        (name, tracked) -> {
-          if (earlier.isDenied(name) && !step.health.isDenied(name)) {
-            step.showOwnWrites(name);
-            step.publish(new News.Changed(name));
-          }
-        });
+    step.reloadRanges(range ->
+        before.denied().contains(range.filter()) && !now.denied().contains(range.filter()));
+    step.entities.forEach((name, tracked) -> {
+      if (earlier.isDenied(name) && !step.health.isDenied(name)) {
+        step.showOwnWrites(name);
+        step.publish(new News.Changed(name));
+      }
+    });
   }
 
   /** Removes the commands of all writes to an erased entity, which accepts no more. */

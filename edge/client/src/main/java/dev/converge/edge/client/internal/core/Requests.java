@@ -1,5 +1,6 @@
 package dev.converge.edge.client.internal.core;
 
+import dev.converge.crdt.internal.Backports;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Phase;
@@ -7,8 +8,6 @@ import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.SyncError;
-
-import dev.converge.crdt.internal.Backports;
 import dev.converge.edge.client.internal.value.TrackedEntity;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
@@ -189,12 +188,11 @@ final class Requests {
       step.connection = step.connection.withRanges(step.connection.ranges().remove(range));
       step.isStale = true;
     }
-    step.entities.forEach(
-        (name, tracked) -> {
-          if (range.has(name)) {
-            leave(step, name);
-          }
-        });
+    step.entities.forEach((name, tracked) -> {
+      if (range.has(name)) {
+        leave(step, name);
+      }
+    });
   }
 
   /** Fetches a state again, which a node may have folded differently since. */

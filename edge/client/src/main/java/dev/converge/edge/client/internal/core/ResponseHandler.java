@@ -5,12 +5,11 @@ import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.SyncError;
-
 import dev.converge.edge.client.internal.value.TrackedEntity;
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.pekko.SessionToken;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,6 @@ package dev.converge.edge.client.internal.core;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,19 +33,16 @@ final class Retention {
 
   /** Stops resending the writes that are {@linkplain #isTooOld too old}. */
   static void leaveOld(SyncStep step, Session session) {
-    step.queue.forEachOpen(
-        (seq, write) -> {
-          if (!isTooOld(step, session, write)) {
-            return;
-          }
-          if (write.place() == null || session.lacking().contains(seq)) {
-            step.put(
-                write.left(Status.ASKED, "forgotten", "sent too long ago to be retried safely"));
-          } else {
-            ResponseHandler.safe(
-                step, write); // or it was lost long ago, with all nodes that had it
-          }
-        });
+    step.queue.forEachOpen((seq, write) -> {
+      if (!isTooOld(step, session, write)) {
+        return;
+      }
+      if (write.place() == null || session.lacking().contains(seq)) {
+        step.put(write.left(Status.ASKED, "forgotten", "sent too long ago to be retried safely"));
+      } else {
+        ResponseHandler.safe(step, write); // or it was lost long ago, with all nodes that had it
+      }
+    });
   }
 
   /** Forgets the safe writes that are old or too many. */

@@ -2,7 +2,6 @@ package dev.converge.edge.client.internal.core;
 
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.News;
-
 import dev.converge.edge.protocol.Frame;
 import java.util.List;
 

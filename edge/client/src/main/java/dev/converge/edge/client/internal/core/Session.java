@@ -1,9 +1,8 @@
 package dev.converge.edge.client.internal.core;
 
-import dev.converge.edge.client.core.Queued;
-
 import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.crdt.persistent.PersistentSet;
+import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.internal.value.Moment;
 import dev.converge.edge.protocol.Frame;
 

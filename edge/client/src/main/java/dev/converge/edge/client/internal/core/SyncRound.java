@@ -1,13 +1,12 @@
 package dev.converge.edge.client.internal.core;
 
+import dev.converge.crdt.persistent.PersistentSet;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Phase;
 import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.SyncError;
-
-import dev.converge.crdt.persistent.PersistentSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

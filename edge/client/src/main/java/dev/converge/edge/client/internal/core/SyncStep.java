@@ -1,20 +1,19 @@
 package dev.converge.edge.client.internal.core;
 
+import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Phase;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.core.Status;
-
-import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.client.internal.value.ClusterFacts;
 import dev.converge.edge.client.internal.value.DeviceIdentity;
 import dev.converge.edge.client.internal.value.Moment;
 import dev.converge.edge.client.internal.value.Tokens;
 import dev.converge.edge.client.internal.value.TrackedEntity;
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.pekko.SessionToken;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -262,12 +261,11 @@ public final class SyncStep {
 
   /** Marks these ranges to be loaded again, regardless of the sync cursor. */
   void reloadRanges(Predicate<EntityRange> which) {
-    ranges.forEach(
-        (range, isLacking) -> {
-          if (!isLacking && which.test(range)) {
-            ranges = ranges.put(range, true);
-          }
-        });
+    ranges.forEach((range, isLacking) -> {
+      if (!isLacking && which.test(range)) {
+        ranges = ranges.put(range, true);
+      }
+    });
   }
 
   /** Returns whether an entity is wanted if its state meets some conditions. */

@@ -1,10 +1,9 @@
 package dev.converge.edge.client.internal.core;
 
 import dev.converge.edge.client.core.Queued;
-
-import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.internal.Capabilities;
 import java.util.ArrayList;
 import java.util.List;
 

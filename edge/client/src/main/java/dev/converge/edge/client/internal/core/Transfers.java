@@ -1,8 +1,7 @@
 package dev.converge.edge.client.internal.core;
 
-import dev.converge.edge.client.core.EntityName;
-
 import dev.converge.crdt.persistent.PersistentSet;
+import dev.converge.edge.client.core.EntityName;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

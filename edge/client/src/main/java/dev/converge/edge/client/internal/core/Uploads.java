@@ -1,15 +1,14 @@
 package dev.converge.edge.client.internal.core;
 
+import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.SyncError;
-
-import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.internal.Parts;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.edge.protocol.internal.Parts;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -123,8 +122,8 @@ final class Uploads {
   }
 
   /**
-   * Finds {@link dev.converge.edge.protocol.internal.WriteItem#own} among the writes to the same entity. A
-   * name also stands for the lower numbers of its run.
+   * Finds {@link dev.converge.edge.protocol.internal.WriteItem#own} among the writes to the same
+   * entity. A name also stands for the lower numbers of its run.
    */
   private static List<WriteName> own(
       Queued write, List<Queued> same, PersistentMap<Long, Long> batch) {
@@ -205,12 +204,11 @@ final class Uploads {
     }
     session
         .inFlight()
-        .forEach(
-            (seq, tried) -> {
-              Queued write = Objects.requireNonNull(step.queue.get(seq)).notTaken(tried);
-              String why = reasons.get(seq);
-              step.put(why == null ? write : write.left(Status.REFUSED, SyncError.UNREADABLE, why));
-            });
+        .forEach((seq, tried) -> {
+          Queued write = Objects.requireNonNull(step.queue.get(seq)).notTaken(tried);
+          String why = reasons.get(seq);
+          step.put(why == null ? write : write.left(Status.REFUSED, SyncError.UNREADABLE, why));
+        });
     step.session = session.sent(0, PersistentMap.empty());
     step.transfers = step.transfers.large(null);
     SyncRound.count(step, 0, 0, 0, reasons.size());

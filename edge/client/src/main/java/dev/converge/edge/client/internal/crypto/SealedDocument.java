@@ -1,17 +1,16 @@
 package dev.converge.edge.client.internal.crypto;
 
-import dev.converge.edge.client.crypto.AesGcm;
-import dev.converge.edge.client.crypto.Sealing;
-import dev.converge.edge.client.crypto.Unreadable;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.crypto.AesGcm;
+import dev.converge.edge.client.crypto.Sealing;
+import dev.converge.edge.client.crypto.Unreadable;
 import dev.converge.edge.protocol.internal.Decision;
-import dev.converge.node.entity.PathEdit;
 import dev.converge.entity.internal.builtin.PathEdits;
 import dev.converge.entity.internal.builtin.SealedValue;
+import dev.converge.node.entity.PathEdit;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import java.util.ArrayList;
@@ -50,11 +49,10 @@ public final class SealedDocument {
       unreadable.put(
           field,
           SealedValue.parse(value)
-              .map(
-                  form ->
-                      sealing.keys().get(form.keyId()) == null
-                          ? Unreadable.NO_KEY
-                          : Unreadable.WRONG_KEY)
+              .map(form ->
+                  sealing.keys().get(form.keyId()) == null
+                      ? Unreadable.NO_KEY
+                      : Unreadable.WRONG_KEY)
               .orElse(Unreadable.NOT_ENCRYPTED));
     }
   }
@@ -89,12 +87,11 @@ public final class SealedDocument {
   /** Returns the sealed fields that hold plaintext. */
   public Map<String, JsonNode> notEncrypted() {
     Map<String, JsonNode> fields = new TreeMap<>();
-    unreadable.forEach(
-        (field, why) -> {
-          if (why == Unreadable.NOT_ENCRYPTED) {
-            fields.put(field, stored.path("fields").path(field));
-          }
-        });
+    unreadable.forEach((field, why) -> {
+      if (why == Unreadable.NOT_ENCRYPTED) {
+        fields.put(field, stored.path("fields").path(field));
+      }
+    });
     return fields;
   }
 

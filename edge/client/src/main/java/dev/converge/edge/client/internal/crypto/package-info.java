@@ -1,6 +1,4 @@
-/**
- * Seals and opens the fields of a document.
- */
+/** Seals and opens the fields of a document. */
 @NullMarked
 package dev.converge.edge.client.internal.crypto;
 

@@ -3,8 +3,8 @@ package dev.converge.edge.client.internal.mqtt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.edge.client.internal.shell.BearerToken;
-import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.client.internal.shell.Wire;
+import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.internal.mqtt.Broker;
 import dev.converge.edge.internal.mqtt.BrokerConnection;
 import dev.converge.edge.internal.mqtt.BrokerTls;

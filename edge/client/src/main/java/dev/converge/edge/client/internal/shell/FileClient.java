@@ -1,11 +1,10 @@
 package dev.converge.edge.client.internal.shell;
 
-import dev.converge.edge.client.shell.Transport;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.internal.platform.Authorities;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.FrameProblem;

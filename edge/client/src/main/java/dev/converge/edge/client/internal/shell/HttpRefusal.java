@@ -1,7 +1,6 @@
 package dev.converge.edge.client.internal.shell;
 
 import dev.converge.edge.client.shell.Transport;
-
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.FrameProblem;

@@ -1,10 +1,9 @@
 package dev.converge.edge.client.internal.shell;
 
 import dev.converge.edge.client.shell.Transport;
-
 import dev.converge.edge.internal.platform.Authorities;
-import dev.converge.edge.protocol.internal.Compression;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.Compression;
 import dev.converge.edge.protocol.internal.FrameProblem;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -103,12 +102,11 @@ public final class HttpTransport implements Transport {
     this.tls = authorities == null ? null : Authorities.trusting(authorities);
     this.timeoutMillis = (int) Math.min(timeoutMillis, Integer.MAX_VALUE / 2);
     this.threads =
-        Executors.newCachedThreadPool(
-            task -> {
-              Thread thread = new Thread(task, "converge-sync-http");
-              thread.setDaemon(true);
-              return thread;
-            });
+        Executors.newCachedThreadPool(task -> {
+          Thread thread = new Thread(task, "converge-sync-http");
+          thread.setDaemon(true);
+          return thread;
+        });
   }
 
   private static boolean isAddress(String gateway) {

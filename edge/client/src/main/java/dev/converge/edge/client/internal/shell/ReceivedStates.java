@@ -1,13 +1,13 @@
 package dev.converge.edge.client.internal.shell;
 
-import dev.converge.edge.client.internal.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
-import dev.converge.edge.client.internal.core.Patches;
 import dev.converge.edge.client.core.SyncError;
+import dev.converge.edge.client.internal.core.DeviceState;
+import dev.converge.edge.client.internal.core.Patches;
 import dev.converge.edge.client.internal.store.DeviceStore;
 import dev.converge.edge.client.internal.view.EngineView;
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.EntityState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -62,10 +62,9 @@ public final class ReceivedStates {
   private boolean overtakes(Frame frame, DeviceState state) {
     return frame instanceof Frame.Changes changes
         && changes.items().stream()
-            .anyMatch(
-                item ->
-                    isSequencePatch(item)
-                        && state.awaitsVerdict(new EntityName(item.type(), item.id())));
+            .anyMatch(item ->
+                isSequencePatch(item)
+                    && state.awaitsVerdict(new EntityName(item.type(), item.id())));
   }
 
   private boolean isSequencePatch(EntityState item) {

@@ -1,11 +1,10 @@
 package dev.converge.edge.client.internal.shell;
 
 import dev.converge.edge.client.shell.Transport;
-
+import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.Compression;
 import dev.converge.edge.protocol.internal.Deltas;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

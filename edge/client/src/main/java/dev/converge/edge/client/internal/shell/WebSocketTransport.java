@@ -1,9 +1,8 @@
 package dev.converge.edge.client.internal.shell;
 
 import dev.converge.edge.client.shell.Transport;
-
-import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.Capabilities;
 import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;

@@ -1,10 +1,9 @@
 package dev.converge.edge.client.internal.shell;
 
 import dev.converge.edge.client.shell.Transport;
-
+import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.Compression;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.Limits;
 import dev.converge.edge.protocol.internal.WriteItem;

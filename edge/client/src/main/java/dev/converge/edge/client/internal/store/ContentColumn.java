@@ -50,10 +50,8 @@ final class ContentColumn {
         ? stored
         : cipher
             .decrypt(stored, place(key))
-            .orElseThrow(
-                () ->
-                    new DamagedStoreException(
-                        "an encrypted value is corrupt: " + place(key), null));
+            .orElseThrow(() ->
+                new DamagedStoreException("an encrypted value is corrupt: " + place(key), null));
   }
 
   private List<String> place(Object[] key) {

@@ -1,7 +1,6 @@
 package dev.converge.edge.client.internal.store;
 
 import dev.converge.edge.client.store.StoreException;
-
 import org.jspecify.annotations.Nullable;
 
 /** Damage to the database. Found while opening, it leads to a {@link Rescue}. */

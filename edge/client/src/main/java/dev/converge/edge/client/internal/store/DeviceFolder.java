@@ -1,9 +1,8 @@
 package dev.converge.edge.client.internal.store;
 
-import dev.converge.edge.client.store.StoreException;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.converge.edge.client.store.StoreException;
 import dev.converge.entity.internal.platform.DurableFiles;
 import java.io.File;
 import java.io.IOException;

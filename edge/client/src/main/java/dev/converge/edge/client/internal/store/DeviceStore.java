@@ -1,11 +1,10 @@
 package dev.converge.edge.client.internal.store;
 
-import dev.converge.edge.client.store.StoreException;
-
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.internal.core.Contents;
 import dev.converge.edge.client.internal.core.Effect;
-import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.store.StoreException;
 import dev.converge.edge.protocol.internal.EntityState;
 import org.jspecify.annotations.Nullable;
 

@@ -1,16 +1,15 @@
 package dev.converge.edge.client.internal.store;
 
-import dev.converge.edge.client.store.StorageFullException;
-import dev.converge.edge.client.store.StoreException;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.internal.Sha256;
 import dev.converge.edge.client.core.EntityName;
-import dev.converge.node.json.Json;
+import dev.converge.edge.client.store.StorageFullException;
+import dev.converge.edge.client.store.StoreException;
 import dev.converge.entity.internal.platform.DurableFiles;
 import dev.converge.entity.internal.platform.PrivateFiles;
+import dev.converge.node.json.Json;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,6 @@
 package dev.converge.edge.client.internal.store;
 
 import dev.converge.edge.client.store.StoreException;
-
 import dev.converge.entity.internal.platform.SqliteLoader;
 import java.io.File;
 import java.io.IOException;

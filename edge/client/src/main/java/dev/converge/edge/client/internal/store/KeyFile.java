@@ -1,13 +1,12 @@
 package dev.converge.edge.client.internal.store;
 
-import dev.converge.edge.client.store.StorageKeyException;
-import dev.converge.edge.client.store.StoreException;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.crdt.internal.Hex;
 import dev.converge.edge.client.crypto.AesGcm;
+import dev.converge.edge.client.store.StorageKeyException;
+import dev.converge.edge.client.store.StoreException;
 import dev.converge.edge.protocol.internal.Checksum;
 import dev.converge.entity.internal.platform.DurableFiles;
 import java.io.File;

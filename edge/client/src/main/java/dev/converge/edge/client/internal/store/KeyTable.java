@@ -1,7 +1,6 @@
 package dev.converge.edge.client.internal.store;
 
 import dev.converge.edge.client.store.StoreException;
-
 import java.util.List;
 import java.util.Map;
 

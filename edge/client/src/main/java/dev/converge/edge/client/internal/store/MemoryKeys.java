@@ -19,14 +19,13 @@ public final class MemoryKeys implements KeyTable {
 
   @Override
   public void replace(Map<String, List<String>> keysById) {
-    keysById.forEach(
-        (id, next) -> {
-          List<String> old = next.isEmpty() ? keys.remove(id) : keys.put(id, next);
-          if (old != null) {
-            old.forEach(ids::remove);
-          }
-          next.forEach(key -> ids.put(key, id));
-        });
+    keysById.forEach((id, next) -> {
+      List<String> old = next.isEmpty() ? keys.remove(id) : keys.put(id, next);
+      if (old != null) {
+        old.forEach(ids::remove);
+      }
+      next.forEach(key -> ids.put(key, id));
+    });
   }
 
   @Override

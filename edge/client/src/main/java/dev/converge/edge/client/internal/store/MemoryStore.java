@@ -1,12 +1,12 @@
 package dev.converge.edge.client.internal.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.internal.core.Batches;
 import dev.converge.edge.client.internal.core.Contents;
 import dev.converge.edge.client.internal.core.Effect;
-import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.internal.core.EntityRange;
-import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.internal.value.ClusterFacts;
 import dev.converge.edge.client.internal.value.TrackedEntity;
 import dev.converge.edge.protocol.internal.EntityState;
@@ -103,9 +103,8 @@ public final class MemoryStore implements DeviceStore {
     what.matches()
         .forEach((name, is) -> entities.computeIfPresent(name, (same, known) -> known.match(is)));
     what.groups()
-        .forEach(
-            (name, groups) ->
-                entities.computeIfPresent(name, (same, known) -> known.withGroups(groups)));
+        .forEach((name, groups) ->
+            entities.computeIfPresent(name, (same, known) -> known.withGroups(groups)));
     ranges = what.ranges() == null ? ranges : what.ranges();
     if (what.checkpoint() != null) {
       checkpoint = what.checkpoint().isEmpty() ? null : what.checkpoint();

@@ -1,10 +1,9 @@
 package dev.converge.edge.client.internal.store;
 
+import dev.converge.edge.client.core.Status;
+import dev.converge.edge.client.internal.core.EntityRange;
 import dev.converge.edge.client.store.Damage;
 import dev.converge.edge.client.store.StoreException;
-
-import dev.converge.edge.client.internal.core.EntityRange;
-import dev.converge.edge.client.core.Status;
 import java.io.File;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -70,12 +69,11 @@ final class Rescue implements AutoCloseable {
   }
 
   Damage copyTo(SqliteStore store) {
-    store.database.transaction(
-        () -> {
-          copyWrites(store);
-          copyWants(store);
-          read(Tables::readFacts).ifPresent(facts -> Tables.writeFacts(store.database, facts));
-        });
+    store.database.transaction(() -> {
+      copyWrites(store);
+      copyWants(store);
+      read(Tables::readFacts).ifPresent(facts -> Tables.writeFacts(store.database, facts));
+    });
     return new Damage(aside, writes, isWhole);
   }
 
@@ -166,11 +164,10 @@ final class Rescue implements AutoCloseable {
   }
 
   private void scan(String table, List<String> columns, Consumer<SqlDatabase.Row> action) {
-    read(
-        from -> {
-          from.query(select(from, table, columns), action);
-          return null;
-        });
+    read(from -> {
+      from.query(select(from, table, columns), action);
+      return null;
+    });
   }
 
   /**

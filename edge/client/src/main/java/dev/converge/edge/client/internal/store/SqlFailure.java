@@ -2,7 +2,6 @@ package dev.converge.edge.client.internal.store;
 
 import dev.converge.edge.client.store.StorageFullException;
 import dev.converge.edge.client.store.StoreException;
-
 import java.io.File;
 
 /** The categories of SQLite errors that a store distinguishes. */

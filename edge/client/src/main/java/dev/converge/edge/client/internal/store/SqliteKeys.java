@@ -57,23 +57,21 @@ final class SqliteKeys implements KeyTable {
 
   /** Opens the keys of a type. If their definition has changed, all entities become stale. */
   static SqliteKeys open(SqlDatabase database, String type, String definition) {
-    database.transaction(
-        () -> {
-          if (!Tables.exists(database, "index_type")) {
-            CREATE_TABLES.forEach(database::execute);
-            TRIGGERS.forEach(trigger -> database.execute(trigger.create()));
-          }
-          String stored = database.value("SELECT definition FROM index_type WHERE type = ?", type);
-          if (!definition.equals(stored)) {
-            clear(database, type);
-            database.execute("INSERT INTO index_type VALUES (?, ?)", type, definition);
-            database.execute(
-                "INSERT INTO index_stale SELECT type, id FROM entity WHERE type = ?", type);
-          }
-          database.execute(
-              "INSERT OR IGNORE INTO index_stale SELECT type, id FROM pending WHERE type = ?",
-              type);
-        });
+    database.transaction(() -> {
+      if (!Tables.exists(database, "index_type")) {
+        CREATE_TABLES.forEach(database::execute);
+        TRIGGERS.forEach(trigger -> database.execute(trigger.create()));
+      }
+      String stored = database.value("SELECT definition FROM index_type WHERE type = ?", type);
+      if (!definition.equals(stored)) {
+        clear(database, type);
+        database.execute("INSERT INTO index_type VALUES (?, ?)", type, definition);
+        database.execute(
+            "INSERT INTO index_stale SELECT type, id FROM entity WHERE type = ?", type);
+      }
+      database.execute(
+          "INSERT OR IGNORE INTO index_stale SELECT type, id FROM pending WHERE type = ?", type);
+    });
     return new SqliteKeys(database, type);
   }
 

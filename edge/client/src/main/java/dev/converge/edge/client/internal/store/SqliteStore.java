@@ -1,18 +1,17 @@
 package dev.converge.edge.client.internal.store;
 
-import dev.converge.edge.client.store.Damage;
-import dev.converge.edge.client.store.StorageKeyException;
-
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.internal.core.Batches;
 import dev.converge.edge.client.internal.core.Contents;
 import dev.converge.edge.client.internal.core.Effect;
-import dev.converge.edge.client.core.EntityName;
-import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.internal.value.TrackedEntity;
+import dev.converge.edge.client.store.Damage;
+import dev.converge.edge.client.store.StorageKeyException;
 import dev.converge.edge.protocol.internal.EntityState;
-import dev.converge.pekko.SessionToken;
 import dev.converge.entity.internal.platform.PrivateFiles;
+import dev.converge.pekko.SessionToken;
 import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -152,9 +151,8 @@ public final class SqliteStore implements DeviceStore {
         row -> entities.put(shared.name(row.text(1), row.text(2)), Tables.known(row, shared)));
     readers
         .ofStates(shared)
-        .forEach(
-            (name, groups) ->
-                entities.computeIfPresent(name, (same, known) -> known.withGroups(groups)));
+        .forEach((name, groups) ->
+            entities.computeIfPresent(name, (same, known) -> known.withGroups(groups)));
     return new Contents(
         String.valueOf(meta(DEVICE)),
         writes,

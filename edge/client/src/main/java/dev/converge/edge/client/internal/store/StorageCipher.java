@@ -1,10 +1,9 @@
 package dev.converge.edge.client.internal.store;
 
-import dev.converge.edge.client.store.StorageKeyException;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.edge.client.crypto.AesGcm;
+import dev.converge.edge.client.store.StorageKeyException;
 import java.io.File;
 import java.util.Base64;
 import java.util.List;

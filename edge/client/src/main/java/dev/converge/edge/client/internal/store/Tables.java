@@ -1,16 +1,16 @@
 package dev.converge.edge.client.internal.store;
 
-import dev.converge.edge.client.internal.core.Batches;
 import dev.converge.edge.client.core.EntityName;
-import dev.converge.edge.client.internal.core.EntityRange;
 import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
+import dev.converge.edge.client.internal.core.Batches;
+import dev.converge.edge.client.internal.core.EntityRange;
+import dev.converge.edge.client.internal.store.SqlDatabase.Row;
 import dev.converge.edge.client.internal.value.ClusterFacts;
 import dev.converge.edge.client.internal.value.Tokens;
 import dev.converge.edge.client.internal.value.TrackedEntity;
-import dev.converge.edge.client.internal.store.SqlDatabase.Row;
 import dev.converge.edge.protocol.WriteName;
 import java.util.HashMap;
 import java.util.List;
@@ -167,14 +167,13 @@ final class Tables {
   static void writeAreas(
       SqlDatabase database, StorageCipher cipher, Map<EntityRange, Boolean> ranges) {
     database.execute(DELETE_AREAS);
-    ranges.forEach(
-        (area, isLacking) ->
-            database.execute(
-                WRITE_AREA,
-                area.type(),
-                area.prefix(),
-                isLacking ? 1 : 0,
-                ContentColumn.CONDITIONS.encrypt(cipher, area.where())));
+    ranges.forEach((area, isLacking) ->
+        database.execute(
+            WRITE_AREA,
+            area.type(),
+            area.prefix(),
+            isLacking ? 1 : 0,
+            ContentColumn.CONDITIONS.encrypt(cipher, area.where())));
   }
 
   /** One instance for equal values: a long queue has few runs, tokens and options. */

@@ -31,12 +31,11 @@ public final class Callbacks {
 
   /** Runs a callback after the earlier ones, and logs what it throws. */
   public void run(Runnable callback) {
-    runner.execute(
-        () -> {
-          busy = Thread.currentThread();
-          guard(callback);
-          busy = null;
-        });
+    runner.execute(() -> {
+      busy = Thread.currentThread();
+      guard(callback);
+      busy = null;
+    });
   }
 
   /** Runs a callback on this thread, and logs what it throws. */
@@ -57,12 +56,11 @@ public final class Callbacks {
    */
   public synchronized void complete(Runnable completion) {
     completions.add(completion);
-    run(
-        () -> {
-          if (claim(completion)) {
-            completion.run();
-          }
-        });
+    run(() -> {
+      if (claim(completion)) {
+        completion.run();
+      }
+    });
     watch();
   }
 

@@ -35,12 +35,11 @@ public final class Listeners {
           }
         };
     Runnable remove =
-        add(
-            news -> {
-              if (isRelevant.test(news) && !isDue.getAndSet(true)) {
-                callbacks.run(once);
-              }
-            });
+        add(news -> {
+          if (isRelevant.test(news) && !isDue.getAndSet(true)) {
+            callbacks.run(once);
+          }
+        });
     callbacks.run(once);
     return () -> {
       isStopped.set(true);

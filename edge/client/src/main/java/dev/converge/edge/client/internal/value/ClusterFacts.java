@@ -1,7 +1,7 @@
 package dev.converge.edge.client.internal.value;
 
-import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.Capabilities;
 import org.jspecify.annotations.Nullable;
 
 /**

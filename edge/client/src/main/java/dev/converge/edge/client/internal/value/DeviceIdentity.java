@@ -15,8 +15,8 @@ import java.util.TreeSet;
  * @param client name and version of its program
  * @param types the versions of the types that it knows
  * @param code the types whose code it has
- * @param can the {@link dev.converge.edge.protocol.internal.Capabilities} of its shell, besides those of
- *     every device
+ * @param can the {@link dev.converge.edge.protocol.internal.Capabilities} of its shell, besides
+ *     those of every device
  */
 public record DeviceIdentity(
     String device,

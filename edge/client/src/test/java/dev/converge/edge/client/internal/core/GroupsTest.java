@@ -1,26 +1,25 @@
 package dev.converge.edge.client.internal.core;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.client.core.DrivenDevice;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Phase;
 import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Settings;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.client.internal.value.ClusterFacts;
 import dev.converge.edge.client.internal.value.Moment;
 import dev.converge.edge.client.internal.value.TrackedEntity;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.FrameCodec;
-import dev.converge.edge.protocol.Verdict;
 import dev.converge.pekko.SessionToken;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,12 +73,11 @@ class GroupsTest extends DrivenDevice {
     store
         .load()
         .entities()
-        .forEach(
-            (name, known) -> {
-              if (known.time() != 0) {
-                ids.add(name.id());
-              }
-            });
+        .forEach((name, known) -> {
+          if (known.time() != 0) {
+            ids.add(name.id());
+          }
+        });
     return ids;
   }
 
@@ -244,12 +242,11 @@ class GroupsTest extends DrivenDevice {
     Map<EntityName, List<String>> expected = new HashMap<>();
     vector.get("kept").forEach(one -> expected.put(name(one), texts(one.get("groups"))));
     Map<EntityName, List<String>> kept = new HashMap<>();
-    turn.entities.forEach(
-        (name, known) -> {
-          if (!known.equals(TrackedEntity.ABSENT)) {
-            kept.put(name, known.groups());
-          }
-        });
+    turn.entities.forEach((name, known) -> {
+      if (!known.equals(TrackedEntity.ABSENT)) {
+        kept.put(name, known.groups());
+      }
+    });
     assertThat(kept).isEqualTo(expected);
     List<String> suspects = new ArrayList<>();
     turn.connection.suspects().forEach(name -> suspects.add(name.type() + "|" + name.id()));

@@ -1,11 +1,10 @@
 package dev.converge.edge.client.internal.core;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.converge.edge.client.core.DrivenDevice;
 import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Queued;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.converge.edge.client.internal.value.Moment;
 import java.util.List;
 import java.util.Set;

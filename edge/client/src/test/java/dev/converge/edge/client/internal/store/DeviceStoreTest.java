@@ -1,33 +1,32 @@
 package dev.converge.edge.client.internal.store;
 
-import dev.converge.edge.client.store.StorageFullException;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.Handling;
+import dev.converge.edge.client.core.Priority;
+import dev.converge.edge.client.core.Queued;
+import dev.converge.edge.client.core.Settings;
+import dev.converge.edge.client.crypto.AesGcm;
 import dev.converge.edge.client.internal.core.Contents;
 import dev.converge.edge.client.internal.core.DeviceState;
 import dev.converge.edge.client.internal.core.DeviceSync;
 import dev.converge.edge.client.internal.core.Effect;
-import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.internal.core.EntityRange;
-import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.internal.core.Input;
-import dev.converge.edge.client.core.Priority;
-import dev.converge.edge.client.core.Queued;
-import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.internal.value.ClusterFacts;
 import dev.converge.edge.client.internal.value.DeviceIdentity;
 import dev.converge.edge.client.internal.value.Moment;
-import dev.converge.edge.client.crypto.AesGcm;
+import dev.converge.edge.client.store.StorageFullException;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.internal.Filter;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.Limits;
-import dev.converge.edge.protocol.Verdict;
 import dev.converge.node.json.Json;
 import java.io.File;
 import java.nio.file.Files;

@@ -3,11 +3,11 @@ package dev.converge.edge.client.internal.store;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.edge.client.internal.core.Effect;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.crypto.AesGcm;
+import dev.converge.edge.client.internal.core.Effect;
 import dev.converge.edge.client.internal.value.ClusterFacts;
 import dev.converge.edge.client.internal.value.TrackedEntity;
-import dev.converge.edge.client.crypto.AesGcm;
 import dev.converge.edge.protocol.Frame;
 import java.io.File;
 import java.io.IOException;

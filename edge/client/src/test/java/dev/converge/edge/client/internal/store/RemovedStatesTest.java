@@ -3,11 +3,11 @@ package dev.converge.edge.client.internal.store;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.edge.client.internal.core.Effect;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.internal.core.Effect;
 import dev.converge.edge.client.internal.value.ClusterFacts;
-import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.node.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
