@@ -18,7 +18,7 @@ public final class Holds {
 
   private Holds() {}
 
-  sealed interface Change {}
+  public sealed interface Change {}
 
   public record Hold(Map<String, Instant> holds) implements Change {}
 
