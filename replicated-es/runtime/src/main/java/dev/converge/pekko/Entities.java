@@ -20,7 +20,9 @@ import dev.converge.replica.entity.LocalBatch;
 import dev.converge.replica.entity.StateReader;
 import dev.converge.replica.entity.repair.EntityMaintenance;
 import dev.converge.replica.escrow.EscrowStatus;
+import dev.converge.replica.escrow.Escrows;
 import dev.converge.replica.hosting.EntityPlacement;
+import dev.converge.replica.hosting.NodeExtensions;
 import dev.converge.replica.hosting.NodeHooks;
 import dev.converge.replica.hosting.PartitionEntities;
 import dev.converge.replica.hosting.PartitionView;
@@ -178,7 +180,7 @@ public final class Entities {
                         settings,
                         partition,
                         shared.entities(),
-                        PartitionEntities::startHooks)));
+                        new NodeExtensions())));
   }
 
   /** Returns the entities of all partitions of a node, each of which hosts {@code types}. */
@@ -243,7 +245,7 @@ public final class Entities {
                         settings,
                         PartitionId.WHOLE,
                         new EntityResources(MemoryBudget.of(system.settings().config()), 1),
-                        PartitionEntities::startHooks)));
+                        new NodeExtensions())));
   }
 
   Entities(
@@ -605,7 +607,7 @@ public final class Entities {
   @InternalApi
   public EscrowStatus escrows() {
     return placement.open().stream()
-        .map(partition -> partition.hosting().escrowStatus())
+        .map(partition -> Escrows.statusOf(partition.hosting()))
         .reduce(EscrowStatus.NONE, EscrowStatus::plus);
   }
 

@@ -12,7 +12,7 @@ import dev.converge.pekko.EntitiesStatus;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.TypesStatus;
 import dev.converge.replica.connection.LayoutMismatch;
-import dev.converge.replica.linearizable.LinearizableOptions;
+import dev.converge.replica.entity.LinearizableOptions;
 import dev.converge.replica.membership.state.ReplicasStatus;
 import dev.converge.replica.peer.LinkReport;
 import dev.converge.replica.peer.PeerStatus;

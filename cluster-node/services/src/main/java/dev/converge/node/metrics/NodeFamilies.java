@@ -5,7 +5,7 @@ import dev.converge.node.health.Cause;
 import dev.converge.node.health.Health;
 import dev.converge.node.security.NodeTls;
 import dev.converge.pekko.EntitiesStatus;
-import dev.converge.replica.linearizable.LinearizableOptions;
+import dev.converge.replica.entity.LinearizableOptions;
 import dev.converge.replica.membership.state.ReplicasStatus;
 import dev.converge.replica.peer.LinkReport;
 import dev.converge.replica.peer.PeerStatus;

@@ -13,7 +13,6 @@ import dev.converge.replica.entity.ActorLink.Request;
 import dev.converge.replica.entity.command.Restoration;
 import dev.converge.replica.entity.command.WaitingLimit;
 import dev.converge.replica.entity.memory.EntityKind;
-import dev.converge.replica.linearizable.QueuedCommand;
 import dev.converge.replica.memory.MemoryBudget.Share;
 import dev.converge.replica.partition.PartitionId;
 import java.time.Duration;

@@ -29,12 +29,8 @@ import dev.converge.replica.entity.storage.OldEvents;
 import dev.converge.replica.entity.storage.OptionalSnapshots;
 import dev.converge.replica.entity.storage.OptionalSteps;
 import dev.converge.replica.entity.storage.ReaderStates;
-import dev.converge.replica.escrow.EscrowStatus;
-import dev.converge.replica.escrow.Escrows;
 import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.journal.ReplicaLog;
-import dev.converge.replica.linearizable.LinearizableOptions;
-import dev.converge.replica.linearizable.Sequencer;
 import dev.converge.replica.memory.MemoryBudget;
 import dev.converge.replica.memory.MemoryBudget.Share;
 import dev.converge.replica.partition.PartitionId;
@@ -110,7 +106,7 @@ public final class EntityRuntime implements EntityHost {
   private final BulkCreations creations;
   private final ActorDirectory actors;
   final AwaitedEvents awaited = new AwaitedEvents();
-  private final Sequencer sequencer = new Sequencer(this);
+  private final CommandOrder sequencer;
 
   /** True while a frontier notification has been sent but not yet processed. */
   private final AtomicBoolean isFrontierNotified = new AtomicBoolean();
@@ -129,8 +125,7 @@ public final class EntityRuntime implements EntityHost {
   /** Null if no type has a hook. */
   private final @Nullable HookRunner hooks;
 
-  /** Null if the built-in type {@code escrow} is not hosted. */
-  final @Nullable Escrows escrows;
+  private final @Nullable CommandHook commandHook;
 
   /**
    * Starts the runtime of a partition. The memory limits, including the one in {@code settings},
@@ -143,7 +138,8 @@ public final class EntityRuntime implements EntityHost {
       EntityEnvironment.Settings settings,
       PartitionId partition,
       EntityResources resources,
-      HookRunner.Factory hookFactory) {
+      RuntimeExtensions extensions) {
+    this.sequencer = extensions.order(this);
     this.parts = parts;
     this.budget = resources.budget();
     this.lifetimes = resources.lifetimes();
@@ -169,8 +165,8 @@ public final class EntityRuntime implements EntityHost {
     // These read the database and may fail, so they come before anything that must be released.
     this.options = new LinearizableOptions(parts.log(), parts.replicas(), this.types);
     this.conflicts = new ConflictWatch(this);
-    this.hooks = hookFactory.start(this, system.settings().config());
-    this.escrows = Escrows.of(this, partition);
+    this.hooks = extensions.hooks(this, system.settings().config());
+    this.commandHook = extensions.commandHook(this, partition);
     this.preloader = new Preloader(this::hasSnapshots, this::preload, executor);
     // An entity's weight includes its events.
     long bytes = budget.bytes(Share.ENTITIES) + budget.bytes(Share.EVENTS);
@@ -188,9 +184,9 @@ public final class EntityRuntime implements EntityHost {
     dispatchProgress.begin(parts.log().held());
     parts.replicas().onFrontier(this::frontierMoved);
     frontierMoved();
-    if (escrows != null) {
-      escrows.requests.serve();
-      shared.every(TICK, escrows.keeper::tick);
+    if (commandHook != null) {
+      commandHook.start();
+      shared.every(TICK, commandHook::tick);
     }
     shared.countHookCalls();
     shared.every(TICK, this::tick);
@@ -294,8 +290,8 @@ public final class EntityRuntime implements EntityHost {
     if (hooks != null) {
       hooks.committed(rows);
     }
-    if (escrows != null) {
-      escrows.keeper.committed(rows);
+    if (commandHook != null) {
+      commandHook.committed(rows);
     }
     if (dispatchProgress.add(rows)) {
       tellFrontier();
@@ -445,7 +441,7 @@ public final class EntityRuntime implements EntityHost {
     return isStopping;
   }
 
-  public Sequencer sequencer() {
+  public CommandOrder sequencer() {
     return sequencer;
   }
 
@@ -531,8 +527,8 @@ public final class EntityRuntime implements EntityHost {
     stateReader.replaced();
     tell(new Registry.Replaced());
     actors.allChanged();
-    if (escrows != null) {
-      escrows.keeper.rescan();
+    if (commandHook != null) {
+      commandHook.reloaded();
     }
   }
 
@@ -701,8 +697,9 @@ public final class EntityRuntime implements EntityHost {
     return conflicts.setAside();
   }
 
-  public EscrowStatus escrowStatus() {
-    return escrows == null ? EscrowStatus.NONE : escrows.status();
+  /** Returns null if no type has one. */
+  public @Nullable CommandHook commandHook() {
+    return commandHook;
   }
 
   /** See {@link ConflictWatch#warning}. */

@@ -1,23 +1,15 @@
 package dev.converge.replica.entity;
 
-import com.typesafe.config.Config;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.EntityType;
 import dev.converge.replica.wire.LogRow;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The hooks and reactions of a partition, as its {@link EntityRuntime} drives them. Thread-safe.
  */
 public interface HookRunner {
-  /** The constructor of a runtime's hooks. */
-  interface Factory {
-    /** Starts the hooks; returns null if no type has one. Blocks shortly on the database. */
-    @Nullable HookRunner start(EntityRuntime runtime, Config config);
-  }
-
   /** Handles committed rows; runs on the commit thread. */
   void committed(List<LogRow> rows);
 

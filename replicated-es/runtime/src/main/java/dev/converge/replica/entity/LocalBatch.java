@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.converge.crdt.internal.Sha256;
 import dev.converge.engine.event.OriginId;
 import dev.converge.entity.internal.types.Keys;
-import dev.converge.escrow.Escrow;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityRef;
@@ -19,8 +18,6 @@ import dev.converge.pekko.batch.BatchRefusedException;
 import dev.converge.replica.entity.command.CommandGuard;
 import dev.converge.replica.entity.command.Guardable;
 import dev.converge.replica.entity.command.WriteProgress;
-import dev.converge.replica.escrow.Escrows;
-import dev.converge.replica.escrow.Sale;
 import dev.converge.replica.partition.PartitionId;
 import dev.converge.replica.partition.PartitionLayout;
 import dev.converge.replica.threads.Failures;
@@ -149,12 +146,11 @@ public final class LocalBatch {
    */
   public static CompletionStage<Outcome> run(
       EntityRuntime runtime, PartitionId partition, List<Part<?, ?, ?>> parts) {
-    Escrows escrows = runtime.escrows;
-    return escrows != null && parts.stream().anyMatch(part -> Escrow.is(part.type()))
-        ? Sale.run(
-            escrows,
-            part -> Escrow.is(parts.get(part).type()),
-            sale -> attempt(runtime, partition, parts, sale))
+    CommandHook hook = runtime.commandHook();
+    return hook != null && parts.stream().anyMatch(part -> hook.covers(part.type()))
+        ? hook.around(
+            part -> hook.covers(parts.get(part).type()),
+            call -> attempt(runtime, partition, parts, call))
         : attempt(runtime, partition, parts, null);
   }
 
@@ -162,7 +158,7 @@ public final class LocalBatch {
       EntityRuntime runtime,
       PartitionId partition,
       List<Part<?, ?, ?>> parts,
-      @Nullable Sale sale) {
+      CommandHook.@Nullable Call call) {
     BatchCoordinator coordinator =
         new BatchCoordinator(runtime, parts.stream().map(Part::key).toList());
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
@@ -170,7 +166,7 @@ public final class LocalBatch {
     for (Part<?, ?, ?> part : parts) {
       int index = results.size();
       results.add(
-          start(runtime, partition, part, sale, coordinator, index)
+          start(runtime, partition, part, call, coordinator, index)
               .whenComplete((_, error) -> {
                 coordinator.abortIf(error != null, index);
                 if (error != null && coordinator.failedPart() == index) {
@@ -188,10 +184,10 @@ public final class LocalBatch {
       EntityRuntime runtime,
       PartitionId partition,
       Part<C, E, S> part,
-      @Nullable Sale sale,
+      CommandHook.@Nullable Call call,
       BatchCoordinator coordinator,
       int index) {
-    LocalRef<C, E, S> ref = new LocalRef<>(runtime, partition, part.type(), part.id()).within(sale);
+    LocalRef<C, E, S> ref = new LocalRef<>(runtime, partition, part.type(), part.id()).within(call);
     return Failures.attempt(
         () -> part.write().apply(ref.inBatch(write -> coordinator.submit(index, write))));
   }

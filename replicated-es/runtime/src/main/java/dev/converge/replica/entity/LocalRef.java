@@ -11,8 +11,6 @@ import dev.converge.entity.internal.DefaultLevels;
 import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.entity.internal.types.Keys;
 import dev.converge.entity.internal.value.Copies;
-import dev.converge.escrow.Escrow;
-import dev.converge.escrow.EscrowCommand;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.EntityAnswer;
@@ -41,8 +39,6 @@ import dev.converge.replica.entity.command.SessionRef;
 import dev.converge.replica.entity.command.WriteProgress;
 import dev.converge.replica.entity.storage.HistoryFold.Position;
 import dev.converge.replica.entity.storage.PastEvent;
-import dev.converge.replica.escrow.Escrows;
-import dev.converge.replica.escrow.Sale;
 import dev.converge.replica.journal.MissingData;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.partition.PartitionId;
@@ -89,8 +85,8 @@ public final class LocalRef<C, E, S>
   /** Receives the writes instead of the entity, if they are parts of a batch or a bulk write. */
   private final @Nullable Consumer<EntityMsg.Write> batch;
 
-  /** The command or batch that this reference serves, if that concerns escrows. */
-  private final @Nullable Sale sale;
+  /** The command or batch that this reference serves, if that passes through a hook. */
+  private final CommandHook.@Nullable Call call;
 
   /** Creates a reference to the entity of an id. */
   public LocalRef(
@@ -106,7 +102,7 @@ public final class LocalRef<C, E, S>
       String id,
       @Nullable Supplier<CompletionStage<CommandGuard<S>>> guards,
       @Nullable Consumer<EntityMsg.Write> batch,
-      @Nullable Sale sale) {
+      CommandHook.@Nullable Call call) {
     this.runtime = runtime;
     this.partition = partition;
     this.type = type;
@@ -114,12 +110,12 @@ public final class LocalRef<C, E, S>
     this.id = id;
     this.guards = guards;
     this.batch = batch;
-    this.sale = sale;
+    this.call = call;
   }
 
   @Override
   public EntityRef<C, E, S> guardedBy(Supplier<CompletionStage<CommandGuard<S>>> guards) {
-    return new LocalRef<>(runtime, partition, type, key, id, guards, batch, sale);
+    return new LocalRef<>(runtime, partition, type, key, id, guards, batch, call);
   }
 
   @Override
@@ -129,10 +125,10 @@ public final class LocalRef<C, E, S>
 
   /** Returns a reference whose write goes to the coordinator of a batch. */
   LocalRef<C, E, S> inBatch(Consumer<EntityMsg.Write> coordinator) {
-    return new LocalRef<>(runtime, partition, type, key, id, guards, coordinator, sale);
+    return new LocalRef<>(runtime, partition, type, key, id, guards, coordinator, call);
   }
 
-  LocalRef<C, E, S> within(@Nullable Sale outer) {
+  LocalRef<C, E, S> within(CommandHook.@Nullable Call outer) {
     return new LocalRef<>(runtime, partition, type, key, id, guards, batch, outer);
   }
 
@@ -182,14 +178,14 @@ public final class LocalRef<C, E, S>
       @Nullable Predicate<EntityAnswer<?>> condition,
       boolean isInSession,
       RunOptions options) {
-    Escrows escrows = runtime.escrows;
+    CommandHook hook = runtime.commandHook();
     Object command = given;
-    if (escrows != null && Escrow.is(type) && given instanceof EscrowCommand ofEscrow) {
-      if (sale == null) {
-        return Sale.run(
-            escrows, _ -> true, outer -> within(outer).run(given, condition, isInSession, options));
+    if (hook != null && hook.covers(type)) {
+      if (call == null) {
+        return hook.around(
+            _ -> true, outer -> within(outer).run(given, condition, isInSession, options));
       }
-      command = sale.prepare(id, ofEscrow, options);
+      command = call.prepare(id, given, options);
     }
     Object prepared = command;
     return write(
@@ -270,7 +266,7 @@ public final class LocalRef<C, E, S>
   private CompletionStage<EntityAnswer<S>> write(RunOptions asked, Message message) {
     WriteLevel level = DefaultLevels.write(type, asked.level());
     RunOptions options = level.equals(asked.level()) ? asked : asked.withLevel(level);
-    Deadline deadline = new Deadline(sale == null ? options.limit() : sale.limit(options.limit()));
+    Deadline deadline = new Deadline(call == null ? options.limit() : call.limit(options.limit()));
     IssuedKey issued = IssuedKey.in(options);
     if (issued == null) {
       return write(options, options.request(), deadline, message);

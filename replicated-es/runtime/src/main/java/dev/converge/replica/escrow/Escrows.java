@@ -11,17 +11,22 @@ import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.replica.entity.CommandHook;
 import dev.converge.replica.entity.EntityMsg;
 import dev.converge.replica.entity.EntityRuntime;
 import dev.converge.replica.entity.LocalRef;
 import dev.converge.replica.partition.PartitionId;
 import dev.converge.replica.threads.Timeouts;
+import dev.converge.replica.wire.LogRow;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -32,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * the units that its commands lack, and {@link ShareKeeper} gives away what it can spare.
  * Thread-safe.
  */
-public final class Escrows {
+public final class Escrows implements CommandHook {
   /** Only the gateway issues such request ids, and for an escrow only to enrolled devices. */
   private static final Pattern DEVICE_REQUEST =
       Pattern.compile("~([A-Za-z0-9-]{1,40})\\.[0-9a-z]{1,16}\\.[0-9]+");
@@ -40,8 +45,8 @@ public final class Escrows {
   final EntityRuntime runtime;
   final EntityType<EscrowCommand, ?, EscrowState> type;
   final PartitionId partition;
-  public final ShareRequests requests;
-  public final ShareKeeper keeper;
+  final ShareRequests requests;
+  final ShareKeeper keeper;
 
   // See EscrowStatus.
   final LongAdder local = new LongAdder();
@@ -68,8 +73,41 @@ public final class Escrows {
         : null;
   }
 
-  public EscrowStatus status() {
-    return new EscrowStatus(keeper.oversold(), local.sum(), waited.sum(), refused.sum());
+  public static EscrowStatus statusOf(EntityRuntime runtime) {
+    return runtime.commandHook() instanceof Escrows it
+        ? new EscrowStatus(it.keeper.oversold(), it.local.sum(), it.waited.sum(), it.refused.sum())
+        : EscrowStatus.NONE;
+  }
+
+  @Override
+  public boolean covers(EntityType<?, ?, ?> other) {
+    return Escrow.is(other);
+  }
+
+  @Override
+  public <T> CompletionStage<T> around(
+      IntPredicate isCovered, Function<Call, CompletionStage<T>> attempt) {
+    return Sale.run(this, isCovered, attempt::apply);
+  }
+
+  @Override
+  public void start() {
+    requests.serve();
+  }
+
+  @Override
+  public void tick() {
+    keeper.tick();
+  }
+
+  @Override
+  public void committed(List<LogRow> rows) {
+    keeper.committed(rows);
+  }
+
+  @Override
+  public void reloaded() {
+    keeper.rescan();
   }
 
   /** A node keeps its shares in its next incarnation, which first recovers what it had sold. */

@@ -6,6 +6,7 @@ import dev.converge.escrow.EscrowCommand;
 import dev.converge.pekko.RefusalCodes;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.batch.BatchRefusedException;
+import dev.converge.replica.entity.CommandHook;
 import dev.converge.replica.threads.Backoff;
 import dev.converge.replica.threads.Failures;
 import dev.converge.replica.threads.Scheduler;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * A command or a batch that concerns escrows. If it lacks units, it asks the reachable nodes and
  * runs again. It is refused once they turn out not to have enough, or at its timeout. Thread-safe.
  */
-public final class Sale {
+final class Sale implements CommandHook.Call {
   private static final Backoff PAUSE_MILLIS = new Backoff(5, 200);
 
   private final Escrows escrows;
@@ -50,12 +51,8 @@ public final class Sale {
     this.limit = escrows.runtime.settings().askTimeout();
   }
 
-  /**
-   * Runs attempts, each of which passes its commands through {@link #prepare}.
-   *
-   * @param isEscrowPart tests a position in the batch; a single command has position 0
-   */
-  public static <T> CompletionStage<T> run(
+  /** See {@link CommandHook#around}. */
+  static <T> CompletionStage<T> run(
       Escrows escrows, IntPredicate isEscrowPart, Function<Sale, CompletionStage<T>> attempt) {
     Sale sale = new Sale(escrows, isEscrowPart);
     return sale.attempt(attempt, true).whenComplete((_, error) -> sale.ended(error));
@@ -81,7 +78,11 @@ public final class Sale {
   }
 
   /** Notes what a command needs, and returns it as its entity takes it. */
-  public EscrowCommand prepare(String id, EscrowCommand command, RunOptions options) {
+  @Override
+  public Object prepare(String id, Object given, RunOptions options) {
+    if (!(given instanceof EscrowCommand command)) {
+      return given; // its entity refuses it
+    }
     limit = options.limit() == null ? limit : options.limit();
     if (command instanceof EscrowCommand.Take take) {
       needs.put(id, take.amount());
@@ -91,7 +92,7 @@ public final class Sale {
     return escrows.atNode(id, command, options.request());
   }
 
-  /** Returns the timeout of an attempt. */
+  @Override
   public @Nullable Duration limit(@Nullable Duration given) {
     return repeats == 0 ? given : left(limit);
   }

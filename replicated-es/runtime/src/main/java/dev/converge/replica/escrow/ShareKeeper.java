@@ -28,7 +28,7 @@ import org.slf4j.Logger;
  * it has not reached since. A reaction would not do, because it runs only at the node of the event.
  * Thread-safe.
  */
-public final class ShareKeeper {
+final class ShareKeeper {
   private static final Logger LOG = Loggers.of(ShareKeeper.class);
   private static final int AT_ONCE = 32;
   private static final int SCANNED_PER_TICK = 500;
@@ -67,7 +67,7 @@ public final class ShareKeeper {
     return Map.copyOf(oversold);
   }
 
-  public void committed(List<LogRow> rows) {
+  void committed(List<LogRow> rows) {
     for (LogRow row : rows) {
       if (row.entry() instanceof LogEntry.Event event
           && event.key().startsWith(prefix)
@@ -179,7 +179,7 @@ public final class ShareKeeper {
   }
 
   /** Called every second. */
-  public void tick() {
+  void tick() {
     Set<String> peers = escrows.sellers();
     Set<String> members = escrows.members();
     String after;

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
  * Asks peers for the units that this node's {@linkplain Sale sales} lack, and responds to their
  * requests. All sales that wait for one entity share a request to each peer. Thread-safe.
  */
-public final class ShareRequests {
+final class ShareRequests {
   private static final String TOPIC = "escrow/1";
 
   /**
@@ -51,7 +51,7 @@ public final class ShareRequests {
     this.escrows = escrows;
   }
 
-  public void serve() {
+  void serve() {
     escrows.runtime.parts().peers().handle(TOPIC, this::respond);
   }
 

@@ -1,6 +1,5 @@
 package dev.converge.replica.hosting;
 
-import com.typesafe.config.Config;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
@@ -23,7 +22,6 @@ import dev.converge.replica.entity.BatchRecovery;
 import dev.converge.replica.entity.EntityRuntime;
 import dev.converge.replica.entity.LocalBatch;
 import dev.converge.replica.entity.LocalRef;
-import dev.converge.replica.entity.hooks.HookGroups;
 import dev.converge.replica.entity.repair.EntityMaintenance;
 import dev.converge.replica.entity.repair.MigrationCheck;
 import dev.converge.replica.journal.ReplicaLog;
@@ -79,16 +77,6 @@ public final class PartitionEntities implements EntityPlacement {
     this.hosting = runtime.get();
     this.care = new EntityMaintenance(hosting);
     this.feed = new FinalFeed(parts, types, hosting, care);
-  }
-
-  /** Starts the hooks of a runtime, which happens before its {@code PartitionEntities} exists. */
-  public static @Nullable HookGroups startHooks(EntityRuntime runtime, Config config) {
-    int count = runtime.shared().partitions();
-    return HookGroups.start(
-        runtime,
-        config,
-        replica ->
-            new ReplicaNames(runtime.log().held().entries().keySet(), count).display(replica));
   }
 
   public PartitionId partition() {

@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.Folded;
 import dev.converge.pekko.EntityAnswer;
+import dev.converge.replica.entity.QueuedCommand;
 import dev.converge.replica.entity.command.Attempt;
 import java.util.HashSet;
 import java.util.List;

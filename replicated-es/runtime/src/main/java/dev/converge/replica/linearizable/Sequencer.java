@@ -4,8 +4,10 @@ import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.replica.entity.CommandOrder;
 import dev.converge.replica.entity.EntityMsg;
 import dev.converge.replica.entity.EntityRuntime;
+import dev.converge.replica.entity.QueuedCommand;
 import dev.converge.replica.entity.command.Attempt;
 import dev.converge.replica.entity.command.WaitingLimit;
 import dev.converge.replica.threads.Scheduler;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Rivals} go first, and waits briefly for the callers that have just got a response.
  * Thread-safe.
  */
-public final class Sequencer {
+public final class Sequencer implements CommandOrder {
   /** The most entities with an undecided command, each of which keeps a state in memory. */
   private static final int MAX_LANES = 10_000;
 
@@ -78,13 +80,13 @@ public final class Sequencer {
     this.runtime = runtime;
   }
 
-  /** Returns whether an entity is linearizable. */
+  @Override
   public boolean handles(String key) {
     EntityType<?, ?, ?> type = runtime.types().get(Keys.typeOf(key));
     return type != null && type.isLinearizable();
   }
 
-  /** Takes over work that is a new command that must be linearizable; returns whether it did. */
+  @Override
   public boolean intercepts(String key, EntityMsg.Work work) {
     if (!(work instanceof EntityMsg.Run || work instanceof EntityMsg.Decide)) {
       return false;
@@ -112,7 +114,7 @@ public final class Sequencer {
     return response;
   }
 
-  /** Queues a command. */
+  @Override
   public void submit(String key, QueuedCommand command) {
     Turn turn;
     try {
@@ -208,13 +210,13 @@ public final class Sequencer {
     }
   }
 
-  /** Returns the number of an entity's commands that run or wait. */
+  @Override
   public synchronized int waiting(String key) {
     Lane lane = lanes.get(key);
     return lane == null ? 0 : lane.size();
   }
 
-  /** Signals a committed row, before any final time that depends on it takes effect. */
+  @Override
   public void committed(String key) {
     Lane lane = lanes.get(key);
     if (lane != null) {
@@ -222,13 +224,13 @@ public final class Sequencer {
     }
   }
 
-  /** See {@code EntityHost.holdBehind}. */
+  @Override
   public long holdBehind(String key) {
     Lane lane = lanes.get(key);
     return lane == null ? Long.MAX_VALUE : lane.holdBehind;
   }
 
-  /** Fails all commands, once the entities have stopped. */
+  @Override
   public void close() {
     Map<String, List<QueuedCommand>> all = new HashMap<>();
     synchronized (this) {

@@ -9,6 +9,7 @@ import dev.converge.replica.entity.EntityRuntime;
 import dev.converge.replica.entity.FinalReads;
 import dev.converge.replica.entity.FinalWrite;
 import dev.converge.replica.entity.Outcomes;
+import dev.converge.replica.entity.QueuedCommand;
 import dev.converge.replica.entity.command.Attempt;
 import dev.converge.replica.entity.command.LiveEntity;
 import dev.converge.replica.entity.command.WriteProgress;

@@ -2,6 +2,7 @@ package dev.converge.replica.linearizable;
 
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.replica.entity.EntityRuntime;
+import dev.converge.replica.entity.QueuedCommand;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 

@@ -9,7 +9,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.TypesStatus.Difference;
 import dev.converge.replica.entity.EntityEnvironment;
 import dev.converge.replica.entity.EntityRuntime;
-import dev.converge.replica.linearizable.LinearizableOptions;
+import dev.converge.replica.entity.LinearizableOptions;
 import dev.converge.replica.replication.PeerRequests;
 import dev.converge.replica.threads.Scheduler;
 import dev.converge.replica.wire.CborRecords;

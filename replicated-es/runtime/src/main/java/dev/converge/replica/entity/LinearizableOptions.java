@@ -1,4 +1,4 @@
-package dev.converge.replica.linearizable;
+package dev.converge.replica.entity;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.internal.membership.ReplicaSet;
@@ -178,7 +178,7 @@ public final class LinearizableOptions {
   }
 
   /** Returns whether the option of each active member is known, and asks the others. */
-  boolean areKnown(String type) {
+  public boolean areKnown(String type) {
     boolean areKnown = true;
     for (String member : others(replicas.activeSet())) {
       Known known = members.get(member);

@@ -1,4 +1,4 @@
-package dev.converge.replica.linearizable;
+package dev.converge.replica.entity;
 
 import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.EntityAnswer;
@@ -16,10 +16,10 @@ public final class QueuedCommand {
   }
 
   /** Is done once nobody waits for the command, which then does not run again. */
-  final CompletableFuture<?> caller;
+  public final CompletableFuture<?> caller;
 
   /** Gets the final outcome. */
-  final CompletableFuture<EntityAnswer<Object>> result;
+  public final CompletableFuture<EntityAnswer<Object>> result;
 
   private final Execution execution;
   private volatile @Nullable CompletableFuture<?> running;
@@ -38,19 +38,19 @@ public final class QueuedCommand {
   }
 
   /** Returns whether an actor runs it. The actor has no other command until this one has ended. */
-  boolean isOfActor() {
+  public boolean isOfActor() {
     return caller != result;
   }
 
   /** Ends the command if nobody waits for it; returns whether it has ended. */
-  boolean endIfAbandoned() {
+  public boolean endIfAbandoned() {
     if (caller.isDone()) {
       result.cancel(false);
     }
     return result.isDone();
   }
 
-  CompletableFuture<EntityAnswer<Object>> run(Attempt attempt) {
+  public CompletableFuture<EntityAnswer<Object>> run(Attempt attempt) {
     CompletableFuture<EntityAnswer<Object>> response = execution.start(attempt);
     running = response;
     cancelRunning();
@@ -65,7 +65,7 @@ public final class QueuedCommand {
   }
 
   /** Fails the command without a decision. */
-  void abort(String key, String why) {
+  public void abort(String key, String why) {
     result.completeExceptionally(
         new EntityUnavailableException(
             "the command to %s was not decided (%s)".formatted(Keys.shown(key), why), null));

@@ -1,0 +1,48 @@
+package dev.converge.replica.entity;
+
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.RunOptions;
+import dev.converge.replica.wire.LogRow;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What runs around the commands of one entity type in a partition. It may rewrite a command, and
+ * repeat it or its batch. Thread-safe.
+ */
+public interface CommandHook {
+  /** One command or batch, in all its attempts. */
+  interface Call {
+    /** Returns a command as its entity takes it. */
+    Object prepare(String id, Object command, RunOptions options);
+
+    /** Returns the timeout of an attempt. */
+    @Nullable Duration limit(@Nullable Duration given);
+  }
+
+  /** Returns whether the commands of a type pass through this hook. */
+  boolean covers(EntityType<?, ?, ?> type);
+
+  /**
+   * Runs attempts, each of which passes the covered commands through {@link Call#prepare}.
+   *
+   * @param isCovered tests a position in the batch; a single command has position 0
+   */
+  <T> CompletionStage<T> around(IntPredicate isCovered, Function<Call, CompletionStage<T>> attempt);
+
+  /** Signals that the runtime accepts work. */
+  void start();
+
+  /** Is called every second. */
+  void tick();
+
+  /** Handles committed rows; runs on the commit thread. */
+  void committed(List<LogRow> rows);
+
+  /** Signals that the stored data has been replaced. */
+  void reloaded();
+}
