@@ -28,14 +28,13 @@ final class EventTags {
   static Set<String> atOrigin(EntityType<?, ?, ?> type, String id, Folded<?> outcome) {
     // The constructor must not see the event's context.
     var behavior = behaviorOf(type, id);
-    ReplicationContext.EVENT.set(EventContext.of(outcome.event(), outcome.decision(), List.of()));
-    ReplicationContext.TAGGING.set(new ReplicaId(outcome.event().replica().name()));
-    try {
-      return behavior == null ? Set.of() : behavior.tagsFor(outcome.effect().orElseThrow());
-    } finally {
-      ReplicationContext.EVENT.remove();
-      ReplicationContext.TAGGING.remove();
-    }
+    return behavior == null
+        ? Set.of()
+        : ScopedValue.where(
+                ReplicationContext.EVENT,
+                EventContext.of(outcome.event(), outcome.decision(), List.of()))
+            .where(ReplicationContext.TAGGING, new ReplicaId(outcome.event().replica().name()))
+            .call(() -> behavior.tagsFor(outcome.effect().orElseThrow()));
   }
 
   @SuppressWarnings("unchecked") // callers have events of this type

@@ -183,16 +183,11 @@ public abstract class ReplicatedEventSourcedBehavior<C, E, S> extends Replicated
 
   @Override
   public final S onEvent(S state, E event, EventContext context) {
+    if (events == null) {
+      events = eventHandler();
+    }
     EventHandler<S, E> handler = events;
-    if (handler == null) {
-      handler = eventHandler();
-      events = handler;
-    }
-    ReplicationContext.EVENT.set(context);
-    try {
-      return handler.apply(state, event, context);
-    } finally {
-      ReplicationContext.EVENT.set(null);
-    }
+    return ScopedValue.where(ReplicationContext.EVENT, context)
+        .call(() -> handler.apply(state, event, context));
   }
 }

@@ -24,12 +24,12 @@ public final class ReplicationContext {
   static final Clock WITHOUT_NODE = Clock.systemUTC();
 
   /** Not a field, because a background fold uses the same behavior as its live entity. */
-  static final ThreadLocal<@Nullable EventContext> EVENT = new ThreadLocal<>();
+  static final ScopedValue<EventContext> EVENT = ScopedValue.newInstance();
 
   /**
    * The origin of the event in {@code tagsFor}: one object, because programs compare it with ==.
    */
-  static final ThreadLocal<@Nullable ReplicaId> TAGGING = new ThreadLocal<>();
+  static final ScopedValue<ReplicaId> TAGGING = ScopedValue.newInstance();
 
   private final PersistenceId persistenceId;
 
@@ -58,7 +58,7 @@ public final class ReplicationContext {
    * {@code tagsFor}, it is the event's {@link #origin}.
    */
   public ReplicaId replicaId() {
-    if (TAGGING.get() != null) {
+    if (TAGGING.isBound()) {
       return origin();
     }
     return rejectsInEventHandler("replicaId") || link == null
@@ -75,8 +75,7 @@ public final class ReplicationContext {
 
   /** Returns the replica that wrote the event. Only for the event handler and {@code tagsFor}. */
   public ReplicaId origin() {
-    ReplicaId tagging = TAGGING.get();
-    return tagging != null ? tagging : new ReplicaId(event("origin").replica().name());
+    return TAGGING.isBound() ? TAGGING.get() : new ReplicaId(event("origin").replica().name());
   }
 
   /** Returns {@link EventContext#concurrent}. Only for the event handler and {@code tagsFor}. */
@@ -95,21 +94,19 @@ public final class ReplicationContext {
 
   /** Returns a time that increases with each call; in the event handler, the time of the event. */
   public long currentTimeMillis() {
-    EventContext event = EVENT.get();
-    if (event != null) {
-      return event.originalTime().millis();
+    if (EVENT.isBound()) {
+      return EVENT.get().originalTime().millis();
     }
     lastMillis = Math.max(lastMillis + 1, link == null ? WITHOUT_NODE.millis() : link.nowMillis());
     return lastMillis;
   }
 
   private static EventContext event(String method) {
-    EventContext event = EVENT.get();
-    if (event == null) {
+    if (!EVENT.isBound()) {
       throw new IllegalStateException(
           method + "() describes an event, so only the event handler and tagsFor can call it");
     }
-    return event;
+    return EVENT.get();
   }
 
   /**
@@ -117,7 +114,7 @@ public final class ReplicationContext {
    * not throw, because a branch for concurrent events would then make the entity unreadable.
    */
   boolean rejectsInEventHandler(String method) {
-    boolean rejects = EVENT.get() != null && TAGGING.get() == null;
+    boolean rejects = EVENT.isBound() && !TAGGING.isBound();
     if (rejects && REPORTED.add(persistenceId.entityTypeHint() + " " + method)) {
       LOG.error(
           "the event handler of entity type '{}' calls {}(), which has no effect or an empty result there, because"
