@@ -182,12 +182,13 @@ public final class JdbcProjections {
     public void process(Session session, Batch<E, S> batch) throws Exception {
       fence.require(session.connection(), batch.token());
       for (Change<E, S> change : batch.changes()) {
-        if (change instanceof Change.FirstState<E, S> first) {
-          apply(session, change, first.id(), "the first state");
-        } else if (change instanceof Change.Event<E, S> event) {
-          apply(session, change, event.id(), "event " + event.dot());
-        } else if (change instanceof Change.Erased<E, S> erased) {
-          apply(session, change, erased.id(), "the erasure");
+        switch (change) {
+          case Change.FirstState<E, S> first ->
+              apply(session, change, first.id(), "the first state");
+          case Change.Event<E, S> event ->
+              apply(session, change, event.id(), "event " + event.dot());
+          case Change.Erased<E, S> erased -> apply(session, change, erased.id(), "the erasure");
+          case Change.Progress<?, ?> _ -> {}
         }
       }
     }

@@ -21,6 +21,7 @@ import dev.converge.replica.entity.StateReader;
 import dev.converge.replica.entity.repair.EntityMaintenance;
 import dev.converge.replica.escrow.EscrowStatus;
 import dev.converge.replica.escrow.Escrows;
+import dev.converge.replica.feed.FeedPageReader;
 import dev.converge.replica.hosting.EntityPlacement;
 import dev.converge.replica.hosting.NodeExtensions;
 import dev.converge.replica.hosting.NodeHooks;
@@ -191,7 +192,7 @@ public final class Entities {
         types,
         _ ->
             RoutedEntities.over(
-                partitions, FinalFeed.across(partitions), RoutedEntities.REOPENING_LIMIT));
+                partitions, FeedPageReader.across(partitions), RoutedEntities.REOPENING_LIMIT));
   }
 
   /**

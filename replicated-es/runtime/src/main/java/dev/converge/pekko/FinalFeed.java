@@ -7,45 +7,19 @@ import dev.converge.crdt.internal.InternalApi;
 import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.TypesStatus.Difference;
 import dev.converge.pekko.feed.FeedCursor;
-import dev.converge.replica.NodeParts;
-import dev.converge.replica.Partitions;
-import dev.converge.replica.entity.EntityRuntime;
-import dev.converge.replica.entity.repair.EntityMaintenance;
-import dev.converge.replica.feed.FeedPageBudget;
-import dev.converge.replica.feed.FeedPageBuilder;
-import dev.converge.replica.feed.FeedPageBuilder.Failed;
-import dev.converge.replica.feed.FeedPageBuilder.Lookup;
-import dev.converge.replica.feed.FeedPageBuilder.NotHosted;
-import dev.converge.replica.feed.FeedPageBuilder.Wanted;
 import dev.converge.replica.feed.FeedReaders;
 import dev.converge.replica.feed.FeedReplica;
 import dev.converge.replica.feed.FeedSource;
 import dev.converge.replica.feed.FirstStatesReader;
-import dev.converge.replica.feed.MergedFeed;
 import dev.converge.replica.feed.ReplicaFeed;
-import dev.converge.replica.feed.rows.FinalRows;
-import dev.converge.replica.feed.rows.FinalRows.FinalRow;
 import dev.converge.replica.feed.rows.LowestFinalTime;
 import dev.converge.replica.feed.rows.MergedRows;
-import dev.converge.replica.feed.rows.WholeBatches;
-import dev.converge.replica.region.PartitionCalls;
-import dev.converge.replica.region.RegionFeed;
-import dev.converge.replica.threads.Failures;
 import dev.converge.replica.wire.BatchMark;
-import dev.converge.replica.wire.EventRecordCodec;
-import dev.converge.replica.wire.LogEntry;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -71,8 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 public final class FinalFeed {
-  /** The rows that are read at a time to complete a batch. */
-  private static final int MORE_ROWS = 101;
+  private final Pages pages;
 
   private final FeedSource source;
   private final FeedReaders readers;
@@ -161,40 +134,32 @@ public final class FinalFeed {
     }
   }
 
+  /** The reader of pages. */
   @InternalApi
-  public FinalFeed(
-      NodeParts parts,
-      Map<String, EntityType<?, ?, ?>> types,
-      EntityRuntime hosting,
-      EntityMaintenance care) {
-    this(new ReplicaFeed(parts, types, hosting, care));
+  public interface Pages {
+    CompletionStage<ResultWithStates> read(
+        FeedSource source,
+        FeedCursor from,
+        int limit,
+        Predicate<EntityKey> filter,
+        boolean reportsUnreadable,
+        boolean needsStates);
   }
 
-  private FinalFeed(FeedSource source) {
-    this(source, new FeedReaders());
+  @InternalApi
+  public FinalFeed(FeedSource source, Pages pages) {
+    this(source, pages, new FeedReaders());
   }
 
-  private FinalFeed(FeedSource source, FeedReaders readers) {
+  private FinalFeed(FeedSource source, Pages pages, FeedReaders readers) {
     this.source = source;
+    this.pages = pages;
     this.readers = readers;
   }
 
   @InternalApi
   public FeedReaders readers() {
     return readers;
-  }
-
-  /** Creates the feed of all partitions. Call it once for a node. */
-  static FinalFeed across(Partitions partitions) {
-    return partitions.layout().isPartitioned()
-        ? new FinalFeed(new MergedFeed(partitions))
-        : partitions.get(0).entities().feed();
-  }
-
-  /** Creates the feed of a worker's region. Call it once for a worker. */
-  @InternalApi
-  public static FinalFeed ofRegion(PartitionCalls calls) {
-    return new FinalFeed(RegionFeed.of(calls));
   }
 
   /** Returns the source of a feed that a partition's own entities have created. */
@@ -211,7 +176,7 @@ public final class FinalFeed {
    * @throws IllegalArgumentException if the partition does not exist
    */
   public FinalFeed partition(int number) {
-    return new FinalFeed(source.partition(number), readers);
+    return new FinalFeed(source.partition(number), pages, readers);
   }
 
   /**
@@ -297,83 +262,7 @@ public final class FinalFeed {
       boolean needsStates) {
     requirePositive(limit);
     source.scope().require(from);
-    return source
-        .rows(from, limit)
-        .thenCompose(rows -> withWholeBatches(from, rows))
-        .thenCompose(batch -> {
-          FinalRows.Page page = batch.page();
-          List<Wanted> all = wanted(page, filter);
-          List<Wanted> wanted = FeedPageBudget.fitting(all, needsStates);
-          Map<EntityKey, CompletableFuture<Lookup>> lookups =
-              lookUp(wanted, batch.replicaOf(), needsStates);
-          FeedPageBuilder builder = new FeedPageBuilder(from, page, reportsUnreadable);
-          return CompletableFuture.allOf(lookups.values().toArray(CompletableFuture<?>[]::new))
-              .thenApply(_ -> {
-                Function<Wanted, Lookup> found =
-                    one -> Objects.requireNonNull(lookups.get(one.entity())).join();
-                return builder.build(all, wanted.size(), found);
-              });
-        });
-  }
-
-  private CompletionStage<FeedSource.Batch> withWholeBatches(
-      FeedCursor from, FeedSource.Batch rows) {
-    return WholeBatches.completed(
-            from,
-            rows.page(),
-            next -> source.rows(next, MORE_ROWS).thenApply(FeedSource.Batch::page))
-        .thenApply(page -> new FeedSource.Batch(page, rows.replicaOf()));
-  }
-
-  private static List<Wanted> wanted(FinalRows.Page page, Predicate<EntityKey> filter) {
-    List<Wanted> wanted = new ArrayList<>();
-    for (FinalRow row : page.rows()) {
-      LogEntry.Event event = (LogEntry.Event) row.row().entry();
-      EntityKey entity = new EntityKey(Keys.typeOf(event.key()), Keys.idOf(event.key()));
-      if (filter.test(entity)) {
-        wanted.add(new Wanted(row, entity, EventRecordCodec.decode(event.encoded())));
-      }
-    }
-    return wanted;
-  }
-
-  /** Looks at each entity once. The results never fail. */
-  private static Map<EntityKey, CompletableFuture<Lookup>> lookUp(
-      List<Wanted> wanted, Function<String, FeedReplica> replicaOf, boolean needsStates) {
-    Map<EntityKey, List<Dot>> dots = new LinkedHashMap<>();
-    for (Wanted one : wanted) {
-      dots.computeIfAbsent(one.entity(), _ -> new ArrayList<>()).add(one.record().dot());
-    }
-    Map<String, CompletionStage<Boolean>> elsewhere = new HashMap<>();
-    Map<EntityKey, CompletableFuture<Lookup>> lookups = new HashMap<>();
-    FeedPageBudget budget = new FeedPageBudget(needsStates, FeedPageBudget.timer());
-    Set<EntityKey> required = FeedPageBudget.required(wanted);
-    dots.forEach((entity, events) -> {
-      String key = Keys.key(entity.type(), entity.id());
-      FeedReplica replica = replicaOf.apply(entity.id());
-      CompletionStage<Lookup> lookup =
-          !replica.isHosted(entity.type())
-              ? elsewhere
-                  .computeIfAbsent(entity.type(), type -> mayBeElsewhere(replica, type))
-                  .thenApply(NotHosted::new)
-              : budget.lookUp(
-                  required.contains(entity),
-                  () -> replica.lookUp(entity.type(), key, events, needsStates));
-      CompletableFuture<Lookup> result =
-          lookup
-              .exceptionally(error -> new Failed(Failures.cause(error)))
-              .thenCompose(found -> replica.unlessErased(key, found))
-              .exceptionally(error -> new Failed(Failures.cause(error)))
-              .toCompletableFuture();
-      lookups.put(entity, result);
-    });
-    return lookups;
-  }
-
-  private static CompletionStage<Boolean> mayBeElsewhere(FeedReplica replica, String type) {
-    return replica
-        .differingTypes()
-        .thenApply(all -> all.contains(type) || all.contains(Difference.ALL));
+    return pages.read(source, from, limit, filter, reportsUnreadable, needsStates);
   }
 
   /** Returns whether this node hosts an entity type. */
@@ -428,7 +317,14 @@ public final class FinalFeed {
 
     /** Returns whether compaction, and not the entity's code, has made an event unreadable. */
     public static boolean isCompacted(Unreadable event) {
-      return event.reason().equals(FeedPageBuilder.compacted(event.entity()));
+      return event.reason().equals(compacted(event.entity()));
+    }
+
+    /** Returns the reason for an event whose history is gone. */
+    public static String compacted(EntityKey entity) {
+      return "the history of "
+          + entity
+          + " was compacted, so the outcome of this event is unknown; read the entity's state";
     }
 
     /** Returns the start, as a cursor of bounded size that accepts the loss of no event. */

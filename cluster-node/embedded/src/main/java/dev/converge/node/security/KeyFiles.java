@@ -124,16 +124,15 @@ public record KeyFiles(
     parse(
         file,
         part -> {
-          if (part instanceof PrivateKeyInfo pkcs8) {
-            found.add(converter.getPrivateKey(pkcs8));
-          } else if (part instanceof PEMKeyPair pair) {
-            found.add(converter.getPrivateKey(pair.getPrivateKeyInfo()));
-          } else if (part instanceof PKCS8EncryptedPrivateKeyInfo
-              || part instanceof PEMEncryptedKeyPair) {
-            throw new IOException(
-                file
-                    + " is encrypted; remove the passphrase (openssl pkey -in ... -out ...) and"
-                    + " make the file readable only by the node's user");
+          switch (part) {
+            case PrivateKeyInfo pkcs8 -> found.add(converter.getPrivateKey(pkcs8));
+            case PEMKeyPair pair -> found.add(converter.getPrivateKey(pair.getPrivateKeyInfo()));
+            case PKCS8EncryptedPrivateKeyInfo _, PEMEncryptedKeyPair _ ->
+                throw new IOException(
+                    file
+                        + " is encrypted; remove the passphrase (openssl pkey -in ... -out ...) and"
+                        + " make the file readable only by the node's user");
+            default -> {}
           }
         });
     if (found.isEmpty()) {

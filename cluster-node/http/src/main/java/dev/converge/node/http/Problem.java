@@ -195,78 +195,62 @@ public final class Problem extends RuntimeException {
   }
 
   private static @Nullable Problem known(Throwable e) {
-    if (e instanceof Problem problem) {
-      return problem;
-    }
-    if (e instanceof BadInputException bad) {
-      Problem problem = badRequest(String.valueOf(e.getMessage()));
-      String field = bad.field();
-      return field == null ? problem : problem.with("field", TextNode.valueOf(field));
-    }
-    if (e instanceof CallerScheduler.NoTurnException) {
-      return overloaded(String.valueOf(e.getMessage()), 1);
-    }
-    if (e instanceof StaleContextException) {
-      return new Problem(ProblemType.STALE_CONTEXT, String.valueOf(e.getMessage()));
-    }
-    if (e instanceof AccessDeniedException) {
-      return new Problem(ProblemType.FORBIDDEN, String.valueOf(e.getMessage()));
-    }
-    if (e instanceof InvalidDocumentException invalid) {
-      return invalid(invalid);
-    }
-    if (e instanceof CommandRefusedException refusal) {
-      return new Problem(ProblemType.REFUSED, String.valueOf(e.getMessage()))
-          .with("code", TextNode.valueOf(refusal.code()));
-    }
-    if (e instanceof PreconditionFailedException) {
-      return new Problem(ProblemType.PRECONDITION_FAILED, String.valueOf(e.getMessage()));
-    }
-    if (e instanceof RequestReusedException) {
-      return new Problem(ProblemType.KEY_REUSED, String.valueOf(e.getMessage()));
-    }
-    if (e instanceof EntityErasedException erased) {
-      Problem problem = new Problem(ProblemType.ERASED, String.valueOf(e.getMessage()));
-      return erased
-          .erasure()
-          .map(erasure -> problem.with("erased", Responses.erased(erasure, erased.node())))
-          .orElse(problem);
-    }
-    if (e instanceof WriteOutcomeUnknownException unknown) {
-      Problem problem = new Problem(ProblemType.NO_ANSWER, String.valueOf(e.getMessage()));
-      return unknown
-          .requestId()
-          .map(key -> problem.with(WriteOutcomes.KEY, TextNode.valueOf(key.value())))
-          .orElse(problem);
-    }
-    if (e instanceof EntityUnavailableException
-        || e instanceof Credentials.UnavailableException
-        || e instanceof TimeoutException) {
-      return unavailable(String.valueOf(e.getMessage()));
-    }
-    if (e instanceof WriteLevelNotReachedException late) {
-      return levelNotReached(String.valueOf(late.getMessage()))
-          .withHeader(Responses.context(late.answer().token()));
-    }
-    if (e instanceof MembershipException) {
-      return conflict(String.valueOf(e.getMessage()));
-    }
-    if (e instanceof FeedGoneException || e instanceof HistoryGivenUpException) {
-      return new Problem(ProblemType.GONE, String.valueOf(e.getMessage()));
-    }
-    if (e instanceof EntityDamagedException) {
-      // No Retry-After: it fails here until it is repaired. Another node can serve it.
-      return new Problem(
-          ProblemType.DAMAGED,
-          e.getMessage()
-              + "; to repair it from the peers, run ./converge repair or POST to the"
-              + " entity's /repair route");
-    }
-    if (e instanceof FoldException || e instanceof UserCodeException) {
-      LOG.error("the code of an entity type failed", e);
-      return new Problem(ProblemType.CODE_FAILED, String.valueOf(e.getMessage()));
-    }
-    return null;
+    return switch (e) {
+      case Problem problem -> problem;
+      case BadInputException bad -> {
+        Problem problem = badRequest(String.valueOf(e.getMessage()));
+        String field = bad.field();
+        yield field == null ? problem : problem.with("field", TextNode.valueOf(field));
+      }
+      case CallerScheduler.NoTurnException _ -> overloaded(String.valueOf(e.getMessage()), 1);
+      case StaleContextException _ ->
+          new Problem(ProblemType.STALE_CONTEXT, String.valueOf(e.getMessage()));
+      case AccessDeniedException _ ->
+          new Problem(ProblemType.FORBIDDEN, String.valueOf(e.getMessage()));
+      case InvalidDocumentException invalid -> invalid(invalid);
+      case CommandRefusedException refusal ->
+          new Problem(ProblemType.REFUSED, String.valueOf(e.getMessage()))
+              .with("code", TextNode.valueOf(refusal.code()));
+      case PreconditionFailedException _ ->
+          new Problem(ProblemType.PRECONDITION_FAILED, String.valueOf(e.getMessage()));
+      case RequestReusedException _ ->
+          new Problem(ProblemType.KEY_REUSED, String.valueOf(e.getMessage()));
+      case EntityErasedException erased -> {
+        Problem problem = new Problem(ProblemType.ERASED, String.valueOf(e.getMessage()));
+        yield erased
+            .erasure()
+            .map(erasure -> problem.with("erased", Responses.erased(erasure, erased.node())))
+            .orElse(problem);
+      }
+      case WriteOutcomeUnknownException unknown -> {
+        Problem problem = new Problem(ProblemType.NO_ANSWER, String.valueOf(e.getMessage()));
+        yield unknown
+            .requestId()
+            .map(key -> problem.with(WriteOutcomes.KEY, TextNode.valueOf(key.value())))
+            .orElse(problem);
+      }
+      case EntityUnavailableException _, Credentials.UnavailableException _, TimeoutException _ ->
+          unavailable(String.valueOf(e.getMessage()));
+      case WriteLevelNotReachedException late ->
+          levelNotReached(String.valueOf(late.getMessage()))
+              .withHeader(Responses.context(late.answer().token()));
+      case MembershipException _ -> conflict(String.valueOf(e.getMessage()));
+      case FeedGoneException _, HistoryGivenUpException _ ->
+          new Problem(ProblemType.GONE, String.valueOf(e.getMessage()));
+      case EntityDamagedException _ -> {
+        // No Retry-After: it fails here until it is repaired. Another node can serve it.
+        yield new Problem(
+            ProblemType.DAMAGED,
+            e.getMessage()
+                + "; to repair it from the peers, run ./converge repair or POST to the"
+                + " entity's /repair route");
+      }
+      case FoldException _, UserCodeException _ -> {
+        LOG.error("the code of an entity type failed", e);
+        yield new Problem(ProblemType.CODE_FAILED, String.valueOf(e.getMessage()));
+      }
+      default -> null;
+    };
   }
 
   private static Problem invalid(InvalidDocumentException e) {

@@ -122,38 +122,44 @@ record SlicePages<E>(
       FeedCursor next = isLast ? read.page().next() : entries.get(i + 1).cursor();
       FeedOffset offset =
           offsets.apply(entry.cursor(), (isLast && isAll) || !FeedOffset.timeOf(next).equals(time));
-      if (entry.content() instanceof FeedEvent one) {
-        String key = Keys.key(one.event().type(), one.event().id());
-        OptionalInt position = Objects.requireNonNull(positions.get(key));
-        if (position.isEmpty()) {
-          return new Converted<>(
-              envelopes,
-              new IllegalStateException(
-                  key + " was compacted while it was read; restart the query"));
-        }
-        Folded<?> outcome = one.event().outcome();
-        if (!position.equals(ERASED)) {
-          int sequence = position.getAsInt() + 1;
-          positions.put(key, OptionalInt.of(sequence));
-          if (Histories.counts(outcome) && isTagged(key, outcome)) {
-            envelopes.add(envelope(offset, key, sequence, outcome.effect().orElseThrow()));
+      switch (entry.content()) {
+        case FeedEvent one -> {
+          String key = Keys.key(one.event().type(), one.event().id());
+          OptionalInt position = Objects.requireNonNull(positions.get(key));
+          if (position.isEmpty()) {
+            return new Converted<>(
+                envelopes,
+                new IllegalStateException(
+                    key + " was compacted while it was read; restart the query"));
+          }
+          Folded<?> outcome = one.event().outcome();
+          if (!position.equals(ERASED)) {
+            int sequence = position.getAsInt() + 1;
+            positions.put(key, OptionalInt.of(sequence));
+            if (Histories.counts(outcome) && isTagged(key, outcome)) {
+              envelopes.add(envelope(offset, key, sequence, outcome.effect().orElseThrow()));
+            }
           }
         }
-      } else if (entry.content() instanceof FeedErasure one && settings.deliversErasures()) {
-        envelopes.add(
-            envelope(
-                offset,
-                Keys.key(one.entity().type(), one.entity().id()),
-                Long.MAX_VALUE,
-                one.erasure()));
-      } else if (entry.content() instanceof Unreadable one) {
-        boolean isCompacted = FinalFeed.Control.isCompacted(one);
-        // A live query has no end at which it could report what it has passed.
-        if (isCompacted ? !settings.skipsCompacted() : end == null && !settings.skipsUnreadable()) {
-          return new Converted<>(envelopes, unreadable(one));
-        } else if (!isCompacted) {
-          omitted.accept(one);
+        case FeedErasure one when settings.deliversErasures() ->
+            envelopes.add(
+                envelope(
+                    offset,
+                    Keys.key(one.entity().type(), one.entity().id()),
+                    Long.MAX_VALUE,
+                    one.erasure()));
+        case Unreadable one -> {
+          boolean isCompacted = FinalFeed.Control.isCompacted(one);
+          // A live query has no end at which it could report what it has passed.
+          if (isCompacted
+              ? !settings.skipsCompacted()
+              : end == null && !settings.skipsUnreadable()) {
+            return new Converted<>(envelopes, unreadable(one));
+          } else if (!isCompacted) {
+            omitted.accept(one);
+          }
         }
+        default -> {}
       }
     }
     return new Converted<>(envelopes, null);

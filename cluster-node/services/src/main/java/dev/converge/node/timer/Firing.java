@@ -49,18 +49,21 @@ record Firing<C, E, S>(EntityType<C, E, S> type, EntityTimer<C, S> timer, IndexD
 
     static Result failed(Throwable error, String key, Instant due) {
       Throwable cause = Failures.cause(error);
-      if (cause instanceof PreconditionFailedException) {
-        return new Result(Outcome.MOVED, key, due, null);
-      }
-      if (cause instanceof EntityErasedException) {
-        return new Result(Outcome.CANCELLED, key, due, null);
-      }
-      if (cause instanceof CommandTooLateException) {
-        String why =
-            "it is overdue by more than the deduplication window, so it fires once all members have"
-                + " responded or are released; start those that are down, or set"
-                + " converge.replicas.suspend-after and release-after";
-        return new Result(Outcome.WAITING, key, due, new IllegalStateException(why));
+      switch (cause) {
+        case PreconditionFailedException _ -> {
+          return new Result(Outcome.MOVED, key, due, null);
+        }
+        case EntityErasedException _ -> {
+          return new Result(Outcome.CANCELLED, key, due, null);
+        }
+        case CommandTooLateException _ -> {
+          String why =
+              "it is overdue by more than the deduplication window, so it fires once all members have"
+                  + " responded or are released; start those that are down, or set"
+                  + " converge.replicas.suspend-after and release-after";
+          return new Result(Outcome.WAITING, key, due, new IllegalStateException(why));
+        }
+        default -> {}
       }
       boolean isRejected = cause instanceof CommandRefusedException;
       return new Result(isRejected ? Outcome.REJECTED : Outcome.FAILED, key, due, cause);

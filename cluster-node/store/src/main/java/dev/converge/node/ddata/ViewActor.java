@@ -133,19 +133,17 @@ final class ViewActor {
     replicas = node == null ? 0 : node.replicas().getAsInt();
     while (!waiting.isEmpty() && inFlight < MAX_IN_FLIGHT) {
       Command command = waiting.remove();
-      if (command instanceof Update<?> update) {
-        update(update);
-      } else if (command instanceof Get<?> get) {
-        get(get);
-      } else if (command instanceof Delete<?> delete) {
-        delete(delete);
-      } else if (command instanceof Subscribe<?> subscribe) {
-        subscribe(subscribe);
-      } else if (command instanceof Unsubscribe<?> end) {
-        unsubscribe(end.subscriber(), end.key());
-      } else if (command instanceof GetReplicaCount get) {
-        ReplicaCount count = new ReplicaCount(replicas);
-        responses.reserve().accept(() -> get.replyTo().tell(count));
+      switch (command) {
+        case Update<?> update -> update(update);
+        case Get<?> get -> get(get);
+        case Delete<?> delete -> delete(delete);
+        case Subscribe<?> subscribe -> subscribe(subscribe);
+        case Unsubscribe<?> end -> unsubscribe(end.subscriber(), end.key());
+        case GetReplicaCount get -> {
+          ReplicaCount count = new ReplicaCount(replicas);
+          responses.reserve().accept(() -> get.replyTo().tell(count));
+        }
+        case Task _ -> {}
       }
     }
   }

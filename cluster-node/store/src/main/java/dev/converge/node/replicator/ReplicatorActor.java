@@ -74,18 +74,14 @@ final class ReplicatorActor {
   }
 
   private void onCommand(Command command) {
-    if (command instanceof Update<?> update) {
-      requests.update(update);
-    } else if (command instanceof Get<?> get) {
-      requests.get(get);
-    } else if (command instanceof Delete<?> delete) {
-      requests.delete(delete);
-    } else if (command instanceof Subscribe<?> subscribe) {
-      subscribe(subscribe);
-    } else if (command instanceof Unsubscribe<?> unsubscribe) {
-      unsubscribe(unsubscribe.subscriber(), unsubscribe.key());
-    } else if (command instanceof Renew renew && !renew.follower().isClosed) {
-      renew.follower().open();
+    switch (command) {
+      case Update<?> update -> requests.update(update);
+      case Get<?> get -> requests.get(get);
+      case Delete<?> delete -> requests.delete(delete);
+      case Subscribe<?> subscribe -> subscribe(subscribe);
+      case Unsubscribe<?> unsubscribe -> unsubscribe(unsubscribe.subscriber(), unsubscribe.key());
+      case Renew renew when !renew.follower().isClosed -> renew.follower().open();
+      case Renew _ -> {}
     }
   }
 

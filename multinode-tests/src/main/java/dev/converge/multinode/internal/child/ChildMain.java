@@ -86,14 +86,13 @@ public final class ChildMain {
   }
 
   private void handle(ToChild message) {
-    if (message instanceof ToChild.Call call) {
-      node.thenAcceptAsync(started -> answer(started, call), tasks);
-    } else if (message instanceof ToChild.Enter enter) {
-      node.thenAcceptAsync(started -> started.enterIdle(enter.barrier()), tasks);
-    } else if (message instanceof ToChild.ClockOffset offset) {
-      node.thenAccept(started -> started.setClock(offset.millis()));
-    } else if (message instanceof ToChild.Dump) {
-      dump();
+    switch (message) {
+      case ToChild.Call call -> node.thenAcceptAsync(started -> answer(started, call), tasks);
+      case ToChild.Enter enter ->
+          node.thenAcceptAsync(started -> started.enterIdle(enter.barrier()), tasks);
+      case ToChild.ClockOffset offset ->
+          node.thenAccept(started -> started.setClock(offset.millis()));
+      case ToChild.Dump _ -> dump();
     }
   }
 

@@ -153,18 +153,23 @@ final class BehaviorActor extends ExtensibleBehavior<Object> {
 
   @Override
   public Behavior<Object> receiveSignal(TypedActorContext<Object> ignored, Signal signal) {
-    if (signal instanceof PoisonPill) { // from Cluster Sharding
-      session.isPassivating = true;
-      return next();
-    } else if (signal instanceof Terminated) {
-      session.add(signal);
-      return next();
-    } else if (signal instanceof PreRestart) {
-      abandonCommand();
-      session.keep(self);
-      if (!hasJournalFailed) {
-        session.clearStash();
+    switch (signal) {
+      case PoisonPill _ -> { // from Cluster Sharding
+        session.isPassivating = true;
+        return next();
       }
+      case Terminated _ -> {
+        session.add(signal);
+        return next();
+      }
+      case PreRestart _ -> {
+        abandonCommand();
+        session.keep(self);
+        if (!hasJournalFailed) {
+          session.clearStash();
+        }
+      }
+      default -> {}
     }
     try {
       return instance != null && instance.signalNow(signal)

@@ -143,24 +143,18 @@ final class EntityProcessor<C, E, S> implements Mailbox.Actor {
   @Override
   public boolean receive(EntityMsg message) {
     try {
-      if (message instanceof EntityMsg.WorkArrived) {
-        onWork();
-      } else if (message instanceof EntityMsg.Stored stored) {
-        onStored(stored);
-      } else if (message instanceof EntityMsg.Released released) {
-        onReleased(released.need());
-      } else if (message instanceof EntityMsg.FrontierMoved) {
-        onFrontierMoved();
-      } else if (message instanceof EntityMsg.Loaded loaded) {
-        onLoaded(loaded);
-      } else if (message instanceof EntityMsg.FoldIsLong isLong) {
-        onFoldIsLong(isLong.hasManyRows());
-      } else if (message instanceof EntityMsg.CaughtUp caughtUp) {
-        onCaughtUp(caughtUp);
-      } else if (message instanceof EntityMsg.ReadFailed failed) {
-        onReadFailed(failed.error());
-      } else if (message instanceof EntityMsg.Stop) {
-        onStop();
+      switch (message) {
+        case EntityMsg.WorkArrived _ -> onWork();
+        case EntityMsg.Stored stored -> onStored(stored);
+        case EntityMsg.Released released -> onReleased(released.need());
+        case EntityMsg.FrontierMoved _ -> onFrontierMoved();
+        case EntityMsg.Loaded loaded -> onLoaded(loaded);
+        case EntityMsg.FoldIsLong isLong -> onFoldIsLong(isLong.hasManyRows());
+        case EntityMsg.CaughtUp caughtUp -> onCaughtUp(caughtUp);
+        case EntityMsg.ReadFailed failed -> onReadFailed(failed.error());
+        case EntityMsg.Stop _ -> onStop();
+        case EntityMsg.Work _ ->
+            throw new IllegalArgumentException("work must arrive in the inbox");
       }
     } catch (Throwable e) {
       // An error of the type's code must not reach Pekko's dispatcher, which would end the JVM.

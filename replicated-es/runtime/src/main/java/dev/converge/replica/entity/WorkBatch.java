@@ -99,12 +99,11 @@ final class WorkBatch<C, E, S> {
   @SuppressWarnings("unchecked") // the typed EntityRef made the message
   void runQueries() {
     for (EntityMsg.Work work : queries) {
-      if (work instanceof EntityMsg.Query<?> look) {
-        ChangePublisher.respond(look, live);
-      } else if (work instanceof EntityMsg.Await<?> await) {
-        publisher.add(await, live);
-      } else if (work instanceof EntityMsg.Subscribe subscribe) {
-        publisher.add((Feed<S>) subscribe.feed(), live);
+      switch (work) {
+        case EntityMsg.Query<?> look -> ChangePublisher.respond(look, live);
+        case EntityMsg.Await<?> await -> publisher.add(await, live);
+        case EntityMsg.Subscribe subscribe -> publisher.add((Feed<S>) subscribe.feed(), live);
+        case EntityMsg.Write _, EntityMsg.Erase _ -> {}
       }
     }
   }
@@ -124,20 +123,24 @@ final class WorkBatch<C, E, S> {
     if (record != null) {
       RuntimeException why = new EntityErasedException(Keys.shown(key), Erasure.of(record));
       responses.add(() -> work.response().completeExceptionally(why));
-    } else if (work instanceof EntityMsg.Run run) {
-      write(run, () -> live.run((C) run.command(), run.request()));
-    } else if (work instanceof EntityMsg.Decide decide) {
-      Choice<C> choice = (Choice<C>) decide.choice();
-      write(decide, () -> live.decide(decide.conflict(), choice, decide.request()));
-    } else if (work instanceof EntityMsg.Recover recover) {
-      write(
-          recover,
-          () ->
-              EventRecovery.recover(live, recover.former().get(0), recover.name(), recover.past()));
-    } else if (work instanceof EntityMsg.Erase erase) {
-      erase(erase);
-    } else {
-      queries.add(work);
+      return;
+    }
+    switch (work) {
+      case EntityMsg.Run run -> write(run, () -> live.run((C) run.command(), run.request()));
+      case EntityMsg.Decide decide -> {
+        Choice<C> choice = (Choice<C>) decide.choice();
+        write(decide, () -> live.decide(decide.conflict(), choice, decide.request()));
+      }
+      case EntityMsg.Recover recover ->
+          write(
+              recover,
+              () ->
+                  EventRecovery.recover(
+                      live, recover.former().get(0), recover.name(), recover.past()));
+      case EntityMsg.Erase erase -> erase(erase);
+      case EntityMsg.Query<?> _, EntityMsg.Await<?> _, EntityMsg.Subscribe _ -> queries.add(work);
+      case EntityMsg.Hold _ ->
+          throw new IllegalArgumentException("only the processor hands an entity over");
     }
   }
 

@@ -8,6 +8,7 @@ import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.Erasure;
 import dev.converge.pekko.FinalEvent;
+import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.FinalFeed.FeedErasure;
 import dev.converge.pekko.FinalFeed.FeedEvent;
 import dev.converge.pekko.FinalFeed.Page;
@@ -161,7 +162,7 @@ public final class FeedPageBuilder {
     } else if (rows.accepts(one.row())) {
       truncated = true;
     } else {
-      String why = compacted(one.entity());
+      String why = FinalFeed.Control.compacted(one.entity());
       reportOrFail(one, why, new FeedGoneException(why));
     }
   }
@@ -172,12 +173,6 @@ public final class FeedPageBuilder {
         || error instanceof UserCodeException
         || error instanceof IncompatibleDataException
         || error.getCause() instanceof UserCodeException;
-  }
-
-  public static String compacted(EntityKey entity) {
-    return "the history of "
-        + entity
-        + " was compacted, so the outcome of this event is unknown; read the entity's state";
   }
 
   static String needsUpgrade(EntityKey entity) {

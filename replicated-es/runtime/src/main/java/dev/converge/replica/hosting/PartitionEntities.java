@@ -24,6 +24,8 @@ import dev.converge.replica.entity.LocalBatch;
 import dev.converge.replica.entity.LocalRef;
 import dev.converge.replica.entity.repair.EntityMaintenance;
 import dev.converge.replica.entity.repair.MigrationCheck;
+import dev.converge.replica.feed.FeedPageReader;
+import dev.converge.replica.feed.ReplicaFeed;
 import dev.converge.replica.journal.ReplicaLog;
 import dev.converge.replica.lifecycle.Replication;
 import dev.converge.replica.partition.PartitionId;
@@ -76,7 +78,7 @@ public final class PartitionEntities implements EntityPlacement {
     this.names = known;
     this.hosting = runtime.get();
     this.care = new EntityMaintenance(hosting);
-    this.feed = new FinalFeed(parts, types, hosting, care);
+    this.feed = new FinalFeed(new ReplicaFeed(parts, types, hosting, care), new FeedPageReader());
   }
 
   public PartitionId partition() {

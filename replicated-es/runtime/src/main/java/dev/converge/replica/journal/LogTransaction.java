@@ -255,31 +255,35 @@ final class LogTransaction {
   private void numberAll(List<Job> jobs) throws SQLException {
     LogRow last = null;
     for (Job job : jobs) {
-      if (job instanceof Job.Store store) {
-        for (LogRow row : store.rows()) {
-          if (last == null || !row.origin().equals(last.origin())) {
-            replicas.numberOf(writing, row.origin());
+      switch (job) {
+        case Job.Store store -> {
+          for (LogRow row : store.rows()) {
+            if (last == null || !row.origin().equals(last.origin())) {
+              replicas.numberOf(writing, row.origin());
+            }
+            if (last == null || !row.after().equals(last.after())) {
+              for (ReplicaId replica : row.after().entries().keySet()) {
+                replicas.numberOf(writing, replica);
+              }
+            }
+            last = row;
           }
-          if (last == null || !row.after().equals(last.after())) {
-            for (ReplicaId replica : row.after().entries().keySet()) {
-              replicas.numberOf(writing, replica);
+        }
+        case Importing.Page page -> {
+          for (ReplicaId replica : page.named()) {
+            replicas.numberOf(writing, replica);
+          }
+        }
+        case BatchWrite batch -> replicas.numberOf(writing, batch.origin());
+        case Write write -> {
+          for (Row row : write.rows()) {
+            EventRecord event = row.event();
+            if (event != null) {
+              replicas.numberOf(writing, event.dot().replica());
             }
           }
-          last = row;
         }
-      } else if (job instanceof Importing.Page page) {
-        for (ReplicaId replica : page.named()) {
-          replicas.numberOf(writing, replica);
-        }
-      } else if (job instanceof BatchWrite batch) {
-        replicas.numberOf(writing, batch.origin());
-      } else if (job instanceof Write write) {
-        for (Row row : write.rows()) {
-          EventRecord event = row.event();
-          if (event != null) {
-            replicas.numberOf(writing, event.dot().replica());
-          }
-        }
+        default -> {}
       }
     }
   }

@@ -164,21 +164,24 @@ record LinkAdapter(MembershipContext context, Incarnation incarnation) implement
     Peers peers = incarnation.peers();
     BootstrapDriver unformed = incarnation.unformed();
     Member member = incarnation.member();
-    if (received instanceof Message.Hello hello) {
-      incarnation.described(from, hello.description());
-      if (hello.asks()) {
-        peers.send(peer, new Message.Hello(peers.description(), false));
+    switch (received) {
+      case Message.Hello hello -> {
+        incarnation.described(from, hello.description());
+        if (hello.asks()) {
+          peers.send(peer, new Message.Hello(peers.description(), false));
+        }
       }
-    } else if (received instanceof Message.PledgeRequest ask && unformed != null) {
-      unformed.take(new Bootstrap.Input.PledgeRequested(from, ask.members()));
-    } else if (received instanceof Message.Pledge pledge && unformed != null) {
-      unformed.take(new Bootstrap.Input.Pledged(from, pledge.founder()));
-    } else if (received instanceof Message.EpochMessage change
-        && member != null
-        && !isForeign(peer)
-        && (change.to().equals(context.self())
-            || change.to().equals(member.epochs().roster().seatOf(context.self())))) {
-      member.came(from, change.message());
+      case Message.PledgeRequest ask when unformed != null ->
+          unformed.take(new Bootstrap.Input.PledgeRequested(from, ask.members()));
+      case Message.Pledge pledge when unformed != null ->
+          unformed.take(new Bootstrap.Input.Pledged(from, pledge.founder()));
+      case Message.EpochMessage change
+          when member != null
+              && !isForeign(peer)
+              && (change.to().equals(context.self())
+                  || change.to().equals(member.epochs().roster().seatOf(context.self()))) ->
+          member.came(from, change.message());
+      case Message.PledgeRequest _, Message.Pledge _, Message.EpochMessage _ -> {}
     }
   }
 

@@ -13,6 +13,8 @@ import dev.converge.replica.wire.Forms;
 import dev.converge.replica.wire.LogRow;
 import dev.converge.replica.wire.PeerEnvelope;
 import dev.converge.replica.wire.PeerMessage;
+import dev.converge.replica.wire.PeerMessage.Fetch;
+import dev.converge.replica.wire.PeerMessage.Foreign;
 import dev.converge.replica.wire.PeerMessage.Hello;
 import dev.converge.replica.wire.PeerMessage.Progress;
 import dev.converge.replica.wire.PeerMessage.Rows;
@@ -326,28 +328,30 @@ final class LinkMachine {
   }
 
   private void receive(Peer peer, ReplicaId from, PeerMessage message, long now) {
-    if (message instanceof PeerMessage.MembershipData data) {
-      membership.came(peer.name, from, data.message());
-    } else if (message instanceof PeerMessage.Ask ask) {
-      if (mayAsk(peer, ask.topic())) {
-        questions.asked(peer, from, ask);
-      } else {
-        questions.refuse(peer, ask, "the nodes belong to different replica sets");
+    switch (message) {
+      case PeerMessage.MembershipData data -> membership.came(peer.name, from, data.message());
+      case PeerMessage.Ask ask -> {
+        if (mayAsk(peer, ask.topic())) {
+          questions.asked(peer, from, ask);
+        } else {
+          questions.refuse(peer, ask, "the nodes belong to different replica sets");
+        }
       }
-    } else if (message instanceof PeerMessage.Answer answer) {
-      questions.answered(peer.name, answer, now);
-    } else if (peer.peering.isUp()) {
-      if (message instanceof Rows rows && exchangesRows(peer)) {
-        rows(peer, rows, now);
-      } else if (message instanceof Progress progress) {
-        onProgress(peer, from, progress.expanded(log.lineage(), log.held()), now);
-      } else if (message instanceof PeerMessage.Fetch fetch && exchangesRows(peer)) {
-        server.serve(peer, fetch, !peer.hasOtherVersion && membership.sendsOwnRows());
+      case PeerMessage.Answer answer -> questions.answered(peer.name, answer, now);
+      case Rows rows when peer.peering.isUp() -> {
+        if (exchangesRows(peer)) {
+          rows(peer, rows, now);
+        }
       }
-    } else if (message instanceof Rows rows
-        && peer.heldBackBytes < settings.limits().windowBytes()) {
-      peer.heldBack.add(rows);
-      peer.heldBackBytes += 1 + RowSize.of(rows.rows());
+      case Rows rows when peer.heldBackBytes < settings.limits().windowBytes() -> {
+        peer.heldBack.add(rows);
+        peer.heldBackBytes += 1 + RowSize.of(rows.rows());
+      }
+      case Progress progress when peer.peering.isUp() ->
+          onProgress(peer, from, progress.expanded(log.lineage(), log.held()), now);
+      case Fetch fetch when peer.peering.isUp() && exchangesRows(peer) ->
+          server.serve(peer, fetch, !peer.hasOtherVersion && membership.sendsOwnRows());
+      case Hello _, Progress _, Rows _, Fetch _, Foreign _ -> {}
     }
   }
 
@@ -600,21 +604,22 @@ final class LinkMachine {
     for (LogSender.Step step = peer.sender.step(now, end);
         step != null;
         step = peer.sender.step(now, end)) {
-      if (step instanceof LogSender.Step.Send send) {
-        peer.rowsSent += send.rows().size();
-        effects.send(peer.name, new Rows(send.rows(), false));
-      } else if (step instanceof LogSender.Step.Read read) {
-        effects.read(
-            self,
-            read.after(),
-            settings.limits().pageRows(),
-            settings.limits().pageBytes(),
-            page -> {
-              peer.sender.page(read.after(), page, millis.getAsLong());
-              pump(peer, millis.getAsLong());
-            });
-      } else if (step instanceof LogSender.Step.Compacted gone) {
-        server.compacted(peer, self, gone.after());
+      switch (step) {
+        case LogSender.Step.Send send -> {
+          peer.rowsSent += send.rows().size();
+          effects.send(peer.name, new Rows(send.rows(), false));
+        }
+        case LogSender.Step.Read read ->
+            effects.read(
+                self,
+                read.after(),
+                settings.limits().pageRows(),
+                settings.limits().pageBytes(),
+                page -> {
+                  peer.sender.page(read.after(), page, millis.getAsLong());
+                  pump(peer, millis.getAsLong());
+                });
+        case LogSender.Step.Compacted gone -> server.compacted(peer, self, gone.after());
       }
     }
   }

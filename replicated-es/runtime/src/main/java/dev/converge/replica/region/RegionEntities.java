@@ -11,6 +11,7 @@ import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.batch.Batch;
 import dev.converge.replica.Partitions;
 import dev.converge.replica.entity.LocalBatch;
+import dev.converge.replica.feed.FeedPageReader;
 import dev.converge.replica.hosting.EntityPlacement;
 import dev.converge.replica.hosting.PartitionEntities;
 import dev.converge.replica.hosting.PartitionView;
@@ -60,7 +61,9 @@ public final class RegionEntities implements EntityPlacement {
     PartitionCalls calls =
         new PartitionCalls(region, partitions, types, askTimeout, names, executor);
     this.partitions = partitions;
-    this.here = RoutedEntities.ofWorker(partitions, FinalFeed.ofRegion(calls), names);
+    this.here =
+        RoutedEntities.ofWorker(
+            partitions, new FinalFeed(RegionFeed.of(calls), new FeedPageReader()), names);
     this.routes = IntStream.range(0, count).mapToObj(n -> new PartitionRoute(calls, n)).toList();
     this.views = routes.stream().<PartitionView>map(RegionView::new).toList();
     this.changes = new RegionChanges(executor);

@@ -50,29 +50,32 @@ public final class WireFailures {
     String message = kind.isEmpty() ? error.toString() : String.valueOf(error.getMessage());
     // A message can quote malformed input, which writeString would reject.
     out.writeString(kind).writeBytes(message.getBytes(UTF_8));
-    if (error instanceof WriteNotRunException) {
-      writeAsCause(out, NOT_RUN, "");
-      return;
-    } else if (error instanceof WriteOutcomeUnknownException unknown
-        && unknown.requestId().isPresent()) {
-      writeAsCause(out, UNKNOWN, unknown.requestId().get().value());
-      return;
-    } else if (error instanceof CommandRefusedException refusal
-        && !refusal.code().equals(RefusalCodes.REFUSED)) {
-      writeAsCause(out, CODE, refusal.code());
-      return;
+    switch (error) {
+      case WriteNotRunException _ -> {
+        writeAsCause(out, NOT_RUN, "");
+        return;
+      }
+      case WriteOutcomeUnknownException unknown when unknown.requestId().isPresent() -> {
+        writeAsCause(out, UNKNOWN, unknown.requestId().get().value());
+        return;
+      }
+      case CommandRefusedException refusal when !refusal.code().equals(RefusalCodes.REFUSED) -> {
+        writeAsCause(out, CODE, refusal.code());
+        return;
+      }
+      default -> {}
     }
     Throwable cause = causes == 0 ? null : error.getCause();
     out.writeBoolean(cause != null);
     if (cause != null) {
       write(out, cause, causes - 1);
     }
-    if (error instanceof PartitionUnavailableException closed) {
-      Wire.INT.write(out, closed.partition());
-    } else if (error instanceof FoldException fold) {
-      Wire.DOT.write(out, fold.dot());
-    } else if (error instanceof EntityErasedException erased) {
-      Wire.ERASURE.optional().write(out, erased.erasure()).writeString(erased.node());
+    switch (error) {
+      case PartitionUnavailableException closed -> Wire.INT.write(out, closed.partition());
+      case FoldException fold -> Wire.DOT.write(out, fold.dot());
+      case EntityErasedException erased ->
+          Wire.ERASURE.optional().write(out, erased.erasure()).writeString(erased.node());
+      default -> {}
     }
   }
 
@@ -81,34 +84,25 @@ public final class WireFailures {
   }
 
   private static String kind(Throwable error) {
-    if (error instanceof PartitionUnavailableException) {
-      return "partition";
-    } else if (error instanceof IncompatibleDataException) {
-      return "incompatible";
-    } else if (error instanceof EntityUnavailableException) {
-      return "unavailable";
-    } else if (error instanceof EntityErasedException) {
-      return "erased";
-    } else if (error instanceof FoldException) {
-      return "fold";
-    } else if (error instanceof UserCodeException) {
-      return "code";
-    } else if (error instanceof FeedGoneException) {
-      return "gone";
-    } else if (error instanceof JournalException) {
-      return "journal";
-    } else if (error instanceof WireException) {
-      return "wire";
-    } else if (error instanceof TimeoutException) {
-      return "timeout";
-    } else if (error instanceof LagException) {
-      return "lag";
-    }
-    return Stream.of(RelayedFailures.values())
-        .filter(kind -> kind.includes(error))
-        .map(Enum::name)
-        .findFirst()
-        .orElse("");
+    return switch (error) {
+      case PartitionUnavailableException _ -> "partition";
+      case IncompatibleDataException _ -> "incompatible";
+      case EntityUnavailableException _ -> "unavailable";
+      case EntityErasedException _ -> "erased";
+      case FoldException _ -> "fold";
+      case UserCodeException _ -> "code";
+      case FeedGoneException _ -> "gone";
+      case JournalException _ -> "journal";
+      case WireException _ -> "wire";
+      case TimeoutException _ -> "timeout";
+      case LagException _ -> "lag";
+      default ->
+          Stream.of(RelayedFailures.values())
+              .filter(kind -> kind.includes(error))
+              .map(Enum::name)
+              .findFirst()
+              .orElse("");
+    };
   }
 
   public static RuntimeException read(BinaryReader in) {

@@ -217,17 +217,14 @@ public final class SnapshotCodec<S, E> {
 
   private ArrayNode decision(Decision<E> decision) {
     ArrayNode node = Parts.array();
-    if (decision instanceof Decision.Apply<E> apply) {
-      return node.add("apply").add(apply.reason());
-    }
-    if (decision instanceof Decision.Discard<E> discard) {
-      return node.add("discard").add(discard.reason());
-    }
-    if (decision instanceof Decision.Replace<E> replace) {
-      return node.add("replace").add(replace.reason()).add(payloads.encode(replace.event()));
-    }
-    Decision.Escalate<E> escalate = (Decision.Escalate<E>) decision;
-    return node.add("escalate").add(escalate.reason()).add(escalate.applied());
+    return switch (decision) {
+      case Decision.Apply<E> apply -> node.add("apply").add(apply.reason());
+      case Decision.Discard<E> discard -> node.add("discard").add(discard.reason());
+      case Decision.Replace<E> replace ->
+          node.add("replace").add(replace.reason()).add(payloads.encode(replace.event()));
+      case Decision.Escalate<E> escalate ->
+          node.add("escalate").add(escalate.reason()).add(escalate.applied());
+    };
   }
 
   private ArrayNode conflict(HeldConflict<E> conflict) {

@@ -62,30 +62,29 @@ public final class PeerMessageCodec {
     out.writeVarint(envelope.forms().written()).writeVarint(envelope.forms().read());
     Vectors.write(out, envelope.from());
     out.writeLong(envelope.session());
-    if (message instanceof Hello hello) {
-      write(out.writeByte(HELLO), hello);
-    } else if (message instanceof Progress progress) {
-      write(out.writeByte(PROGRESS), progress);
-    } else if (message instanceof Rows rows) {
-      out.writeByte(ROWS).writeBoolean(rows.endsFetch());
-      ChecksummedBytes.write(out, RowsCodec.encode(rows.rows()));
-    } else if (message instanceof Fetch fetch) {
-      write(out.writeByte(FETCH), fetch);
-    } else if (message instanceof MembershipData membership) {
-      out.writeByte(MEMBERSHIP).writeBytes(membership.message());
-    } else if (message instanceof Ask ask) {
-      out.writeByte(ASK).writeVarint(ask.id()).writeString(ask.topic()).writeBytes(ask.body());
-    } else if (message instanceof Answer answer) {
-      out.writeByte(ANSWER).writeVarint(answer.id());
-      String error = answer.error();
-      out.writeBoolean(error != null);
-      if (error != null) {
-        out.writeString(error.substring(0, Math.min(error.length(), MAX_TEXT)));
+    switch (message) {
+      case Hello hello -> write(out.writeByte(HELLO), hello);
+      case Progress progress -> write(out.writeByte(PROGRESS), progress);
+      case Rows rows -> {
+        out.writeByte(ROWS).writeBoolean(rows.endsFetch());
+        ChecksummedBytes.write(out, RowsCodec.encode(rows.rows()));
       }
-      out.writeBytes(answer.body());
-    } else {
-      throw new WireException(
-          "a " + message.getClass().getSimpleName() + " message cannot be sent", null);
+      case Fetch fetch -> write(out.writeByte(FETCH), fetch);
+      case MembershipData membership -> out.writeByte(MEMBERSHIP).writeBytes(membership.message());
+      case Ask ask ->
+          out.writeByte(ASK).writeVarint(ask.id()).writeString(ask.topic()).writeBytes(ask.body());
+      case Answer answer -> {
+        out.writeByte(ANSWER).writeVarint(answer.id());
+        String error = answer.error();
+        out.writeBoolean(error != null);
+        if (error != null) {
+          out.writeString(error.substring(0, Math.min(error.length(), MAX_TEXT)));
+        }
+        out.writeBytes(answer.body());
+      }
+      case Foreign _ ->
+          throw new WireException(
+              "a " + message.getClass().getSimpleName() + " message cannot be sent", null);
     }
     if (out.size() > MAX_BYTES) {
       throw new WireException(

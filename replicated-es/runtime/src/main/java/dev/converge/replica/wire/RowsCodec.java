@@ -91,12 +91,10 @@ final class RowsCodec {
       lsn = row.lsn();
       vector(row.after(), whole ? VersionVector.empty() : before);
       last.put(origin, row.after());
-      if (entry instanceof LogEntry.Event event) {
-        body.writeString(event.key()).writeBytes(event.encoded());
-      } else if (entry instanceof LogEntry.Join join) {
-        body.writeBytes(join.encoded());
-      } else if (entry instanceof LogEntry.Floor floor) {
-        vector(floor.seen(), VersionVector.empty());
+      switch (entry) {
+        case LogEntry.Event event -> body.writeString(event.key()).writeBytes(event.encoded());
+        case LogEntry.Join join -> body.writeBytes(join.encoded());
+        case LogEntry.Floor floor -> vector(floor.seen(), VersionVector.empty());
       }
     }
 

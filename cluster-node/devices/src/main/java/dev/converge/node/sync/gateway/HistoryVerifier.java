@@ -438,12 +438,12 @@ final class HistoryVerifier {
   }
 
   private static void addTokens(Frame frame, boolean hasRules, List<@Nullable String> to) {
-    if (frame instanceof Frame.Verdicts verdicts) {
-      verdicts.items().forEach(verdict -> to.add(verdict.place()));
-    } else if (frame instanceof Frame.Changes changes) {
-      changes.items().forEach(state -> addToken(state, hasRules, to));
-    } else if (frame instanceof Frame.Answer response && response.item() != null) {
-      addToken(response.item(), hasRules, to);
+    switch (frame) {
+      case Frame.Verdicts verdicts -> verdicts.items().forEach(verdict -> to.add(verdict.place()));
+      case Frame.Changes changes -> changes.items().forEach(state -> addToken(state, hasRules, to));
+      case Frame.Answer response when response.item() != null ->
+          addToken(response.item(), hasRules, to);
+      default -> {}
     }
   }
 

@@ -229,16 +229,20 @@ final class SessionFeed implements SessionState.Attachment {
    */
   void responded(Frame request, List<Frame> response) {
     for (Frame frame : hasConditions ? response : List.<Frame>of()) {
-      if (frame instanceof Frame.Changes changes && !changes.items().isEmpty()) {
-        VersionVector reached = cursor(open, changes.from()).rows();
-        changes.items().forEach(item -> recheck(item, reached));
-      } else if (frame instanceof Frame.Answer answer && answer.item() != null) {
-        recheck(answer.item(), VersionVector.empty());
-      } else if (frame instanceof Frame.Verdicts verdicts && request instanceof Frame.Write write) {
-        for (int i = 0; i < Math.min(verdicts.items().size(), write.items().size()); i++) {
-          WriteItem item = write.items().get(i);
-          recheck(item.type(), item.id(), verdicts.items().get(i).place(), VersionVector.empty());
+      switch (frame) {
+        case Frame.Changes changes when !changes.items().isEmpty() -> {
+          VersionVector reached = cursor(open, changes.from()).rows();
+          changes.items().forEach(item -> recheck(item, reached));
         }
+        case Frame.Answer answer when answer.item() != null ->
+            recheck(answer.item(), VersionVector.empty());
+        case Frame.Verdicts verdicts when request instanceof Frame.Write write -> {
+          for (int i = 0; i < Math.min(verdicts.items().size(), write.items().size()); i++) {
+            WriteItem item = write.items().get(i);
+            recheck(item.type(), item.id(), verdicts.items().get(i).place(), VersionVector.empty());
+          }
+        }
+        default -> {}
       }
     }
   }

@@ -92,19 +92,18 @@ final class SessionFrames {
       return presence(open, presence);
     }
     Work work = open.with(session -> session.take(frame));
-    if (work instanceof Work.Run run) {
-      open.lastBatch().begin(exchange.responded);
-      return upstream.write(open, run.write(), exchange.size);
-    }
-    if (work instanceof Work.Send send) {
-      return got(exchange, open, send.got());
-    }
-    if (work instanceof Work.ReadEntity look) {
-      return exchange.mayWaitForStates()
-          ? reads.read(open, look.read()).thenApply(List::of)
-          : reply(new Frame.Answer(look.read().ask(), null, NO_MEMORY));
-    }
-    return reply(((Work.Respond) work).frame());
+    return switch (work) {
+      case Work.Run run -> {
+        open.lastBatch().begin(exchange.responded);
+        yield upstream.write(open, run.write(), exchange.size);
+      }
+      case Work.Send send -> got(exchange, open, send.got());
+      case Work.ReadEntity look ->
+          exchange.mayWaitForStates()
+              ? reads.read(open, look.read()).thenApply(List::of)
+              : reply(new Frame.Answer(look.read().ask(), null, NO_MEMORY));
+      case Work.Respond respond -> reply(respond.frame());
+    };
   }
 
   private CompletionStage<List<Frame>> presence(OpenSession open, Frame.Presence presence) {

@@ -379,38 +379,39 @@ public final class EntityCommands implements Commands {
       return unavailable(item); // a stopped component can throw anything
     }
     String why = String.valueOf(cause.getMessage());
-    if (cause instanceof StaleContextException) {
-      return Refusals.at(node, item, Verdict.STALE_CONTEXT, why, finalTo);
-    }
-    if (cause instanceof AccessDeniedException) {
-      return Refusals.at(node, item, Frame.Problem.NOT_ALLOWED, why, finalTo);
-    }
-    if (cause instanceof InvalidDocumentException invalid) {
-      Verdict verdict = Refusals.at(node, item, Verdict.INVALID, why, finalTo);
-      List<Verdict.Violation> errors =
-          invalid.errors().stream()
-              .map(error -> new Verdict.Violation(error.path(), error.message()))
-              .toList();
-      return verdict.is() == Verdict.Is.REFUSED
-          ? new Verdict(item.name(), verdict.is(), null, Verdict.INVALID, why, null, 0, errors)
-          : verdict;
-    }
-    if (cause instanceof CommandRefusedException
-        || cause instanceof IllegalArgumentException
-        || cause instanceof BadInputException) {
-      String code = codeOf(cause);
-      String rule = RefusalCodes.NOT_LOADED.equals(code) ? Verdict.NOT_LOADED : COMMAND;
-      Verdict verdict = Refusals.at(node, item, rule, why, finalTo);
-      return verdict.is() == Verdict.Is.REFUSED ? verdict.withCode(code) : verdict;
-    }
-    if (cause instanceof EntityErasedException) {
-      return Verdict.refused(item.name(), "erased", why);
-    }
-    if (cause instanceof RequestReusedException) {
-      return Verdict.renamed(item.name());
-    }
-    if (cause instanceof CommandTooLateException) {
-      return Verdict.again(item.name(), Frame.Problem.LATE_BATCH, why, 0);
+    switch (cause) {
+      case StaleContextException _ -> {
+        return Refusals.at(node, item, Verdict.STALE_CONTEXT, why, finalTo);
+      }
+      case AccessDeniedException _ -> {
+        return Refusals.at(node, item, Frame.Problem.NOT_ALLOWED, why, finalTo);
+      }
+      case InvalidDocumentException invalid -> {
+        Verdict verdict = Refusals.at(node, item, Verdict.INVALID, why, finalTo);
+        List<Verdict.Violation> errors =
+            invalid.errors().stream()
+                .map(error -> new Verdict.Violation(error.path(), error.message()))
+                .toList();
+        return verdict.is() == Verdict.Is.REFUSED
+            ? new Verdict(item.name(), verdict.is(), null, Verdict.INVALID, why, null, 0, errors)
+            : verdict;
+      }
+      case CommandRefusedException _, IllegalArgumentException _, BadInputException _ -> {
+        String code = codeOf(cause);
+        String rule = RefusalCodes.NOT_LOADED.equals(code) ? Verdict.NOT_LOADED : COMMAND;
+        Verdict verdict = Refusals.at(node, item, rule, why, finalTo);
+        return verdict.is() == Verdict.Is.REFUSED ? verdict.withCode(code) : verdict;
+      }
+      case EntityErasedException _ -> {
+        return Verdict.refused(item.name(), "erased", why);
+      }
+      case RequestReusedException _ -> {
+        return Verdict.renamed(item.name());
+      }
+      case CommandTooLateException _ -> {
+        return Verdict.again(item.name(), Frame.Problem.LATE_BATCH, why, 0);
+      }
+      default -> {}
     }
     if (!isEntityFailure(cause)) {
       // A retry would fail again, and the device's later writes would wait for it indefinitely.

@@ -169,24 +169,32 @@ public final class GatewaySession {
       newlySafe.addAll(toRepeat);
       toRepeat.clear();
     }
-    if (frame instanceof Frame.Write write) {
-      return new Work.Run(write);
-    }
-    if (frame instanceof Frame.Got got) {
-      return new Work.Send(got);
-    }
-    if (frame instanceof Frame.Read read) {
-      return new Work.ReadEntity(read);
-    }
-    if (frame instanceof Frame.Unknown unknown) {
-      return new Work.Respond(
-          Frame.Problem.of(
-              Frame.Problem.UNKNOWN_FRAME,
-              "this gateway does not support the frame '" + unknown.name() + "'"));
-    }
-    return new Work.Respond(
-        Frame.Problem.of(
-            Frame.Problem.BAD_FRAME, "this frame type is sent by gateways, not by devices"));
+    return switch (frame) {
+      case Frame.Write write -> new Work.Run(write);
+      case Frame.Got got -> new Work.Send(got);
+      case Frame.Read read -> new Work.ReadEntity(read);
+      case Frame.Unknown unknown ->
+          new Work.Respond(
+              Frame.Problem.of(
+                  Frame.Problem.UNKNOWN_FRAME,
+                  "this gateway does not support the frame '" + unknown.name() + "'"));
+      case Frame.Hello _,
+          Frame.Presence _,
+          Frame.Peers _,
+          Frame.Slow _,
+          Frame.Piece _,
+          Frame.Have _,
+          Frame.Welcome _,
+          Frame.Mark _,
+          Frame.Reset _,
+          Frame.Verdicts _,
+          Frame.Changes _,
+          Frame.Answer _,
+          Frame.Problem _ ->
+          new Work.Respond(
+              Frame.Problem.of(
+                  Frame.Problem.BAD_FRAME, "this frame type is sent by gateways, not by devices"));
+    };
   }
 
   /** Records the writes that were committed on this node. */

@@ -42,36 +42,30 @@ final class StoreProblems {
   static Problem of(Throwable error) {
     Throwable e = Failures.cause(error);
     String detail = String.valueOf(e.getMessage());
-    if (e instanceof KeyTypeMismatchException) {
-      return Problem.conflict(detail);
-    }
-    if (e instanceof DuplicateRequestException repeated) {
-      return repeated.isMismatch()
-          ? new Problem(ProblemType.KEY_REUSED, detail)
-          : new Problem(ProblemType.DONE_ALREADY, detail).with("stands", BooleanNode.TRUE);
-    }
-    if (e instanceof NoRightsException) {
-      return new Problem(ProblemType.NOT_ENOUGH_RIGHTS, detail);
-    }
-    if (e instanceof QuorumNotReachedException late) {
-      if (late.isPending()) {
-        return new Problem(
-            ProblemType.NO_ANSWER,
-            detail + "; retry only on this node, with the same Idempotency-Key");
+    return switch (e) {
+      case KeyTypeMismatchException _ -> Problem.conflict(detail);
+      case DuplicateRequestException repeated ->
+          repeated.isMismatch()
+              ? new Problem(ProblemType.KEY_REUSED, detail)
+              : new Problem(ProblemType.DONE_ALREADY, detail).with("stands", BooleanNode.TRUE);
+      case NoRightsException _ -> new Problem(ProblemType.NOT_ENOUGH_RIGHTS, detail);
+      case QuorumNotReachedException late -> {
+        if (late.isPending()) {
+          yield new Problem(
+              ProblemType.NO_ANSWER,
+              detail + "; retry only on this node, with the same Idempotency-Key");
+        }
+        yield late.stands() ? Problem.levelNotReached(detail) : Problem.unavailable(detail);
       }
-      return late.stands() ? Problem.levelNotReached(detail) : Problem.unavailable(detail);
-    }
-    if (e instanceof StoreDatabaseException) {
-      return Problem.unavailable(detail);
-    }
-    if (e instanceof StoreLimitException limit) {
-      return switch (limit.limit()) {
-        case KEY -> Problem.badRequest(detail);
-        case VALUE -> new Problem(ProblemType.VALUE_TOO_LARGE, detail);
-        case STORE -> new Problem(ProblemType.STORE_FULL, detail);
-      };
-    }
-    return Problem.of(e);
+      case StoreDatabaseException _ -> Problem.unavailable(detail);
+      case StoreLimitException limit ->
+          switch (limit.limit()) {
+            case KEY -> Problem.badRequest(detail);
+            case VALUE -> new Problem(ProblemType.VALUE_TOO_LARGE, detail);
+            case STORE -> new Problem(ProblemType.STORE_FULL, detail);
+          };
+      default -> Problem.of(e);
+    };
   }
 
   /** Returns a function that applies {@code success} to a value, or throws the problem. */

@@ -202,16 +202,19 @@ public final class NodeClient {
     if (cause instanceof NoAnswerException && inner != null) {
       cause = inner;
     }
-    if (cause instanceof HttpTimeoutException || cause instanceof TimeoutException) {
-      return "did not respond within " + limit.toSeconds() + " s";
-    }
-    if (cause instanceof ConnectException) {
-      return "is unreachable: connection failed; check the URL and that the node is running";
-    }
-    if (cause instanceof SSLHandshakeException) {
-      return "is not trusted: "
-          + cause.getMessage()
-          + "; pass its CA certificate with --ca or CONVERGE_CA";
+    switch (cause) {
+      case HttpTimeoutException _, TimeoutException _ -> {
+        return "did not respond within " + limit.toSeconds() + " s";
+      }
+      case ConnectException _ -> {
+        return "is unreachable: connection failed; check the URL and that the node is running";
+      }
+      case SSLHandshakeException _ -> {
+        return "is not trusted: "
+            + cause.getMessage()
+            + "; pass its CA certificate with --ca or CONVERGE_CA";
+      }
+      default -> {}
     }
     String message = cause.getMessage();
     return "did not respond: " + (message == null ? cause.getClass().getSimpleName() : message);

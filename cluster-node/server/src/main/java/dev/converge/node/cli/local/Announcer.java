@@ -54,35 +54,38 @@ final class Announcer {
    * @param millis since the beginning
    */
   List<String> lines(Say said, List<String> tail, long millis) {
-    if (said instanceof Effect.SayReady r) {
-      return List.of(
-          String.format(
-              "%s ready%s at %s", layout.name(r.node()), again(r.again()), url(r.node())));
-    } else if (said instanceof Effect.SayUp u) {
-      return u.again() ? List.of("All " + noun() + "s are ready again.") : up(millis);
-    } else if (said instanceof Effect.SayDied d) {
-      String line =
-          String.format(
-              "%s %s%s; restarting in %s",
-              layout.name(d.node()),
-              ended(d.exit()),
-              d.wasReady() ? "" : " before it was ready",
-              seconds(d.delayMillis()));
-      return d.wasReady() ? List.of(line) : withTail(line, d.node(), tail);
-    } else if (said instanceof Effect.SayGaveUp g) {
-      String line =
-          String.format(
-              "%s %s before it was ready, %s times in a row; giving up",
-              layout.name(g.node()), ended(g.exit()), g.attempts());
-      return withTail(line, g.node(), tail);
-    } else if (said instanceof Effect.SayKilled k) {
-      return List.of(
-          String.format(
-              "%s did not stop within %s; killing it",
-              layout.name(k.node()), seconds(k.limitMillis())));
-    }
-    return List.of(
-        said instanceof Effect.SayStopping ? "Stopping." : "All " + noun() + "s have stopped.");
+    return switch (said) {
+      case Effect.SayReady r ->
+          List.of(
+              String.format(
+                  "%s ready%s at %s", layout.name(r.node()), again(r.again()), url(r.node())));
+      case Effect.SayUp u ->
+          u.again() ? List.of("All " + noun() + "s are ready again.") : up(millis);
+      case Effect.SayDied d -> {
+        String line =
+            String.format(
+                "%s %s%s; restarting in %s",
+                layout.name(d.node()),
+                ended(d.exit()),
+                d.wasReady() ? "" : " before it was ready",
+                seconds(d.delayMillis()));
+        yield d.wasReady() ? List.of(line) : withTail(line, d.node(), tail);
+      }
+      case Effect.SayGaveUp g -> {
+        String line =
+            String.format(
+                "%s %s before it was ready, %s times in a row; giving up",
+                layout.name(g.node()), ended(g.exit()), g.attempts());
+        yield withTail(line, g.node(), tail);
+      }
+      case Effect.SayKilled k ->
+          List.of(
+              String.format(
+                  "%s did not stop within %s; killing it",
+                  layout.name(k.node()), seconds(k.limitMillis())));
+      case Effect.SayStopping _ -> List.of("Stopping.");
+      case Effect.SayStopped _ -> List.of("All " + noun() + "s have stopped.");
+    };
   }
 
   private List<String> up(long millis) {

@@ -206,23 +206,26 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   private void perform(Effect effect) {
-    if (effect instanceof Effect.Start start) {
-      start(start.node(), start.run());
-    } else if (effect instanceof Effect.EndInput end) {
-      probe.forget(end.node());
-      ChildProcess process = processes.get(end.node());
-      if (process != null) {
-        process.endInput();
+    switch (effect) {
+      case Effect.Start start -> start(start.node(), start.run());
+      case Effect.EndInput end -> {
+        probe.forget(end.node());
+        ChildProcess process = processes.get(end.node());
+        if (process != null) {
+          process.endInput();
+        }
       }
-    } else if (effect instanceof Effect.Kill kill) {
-      ChildProcess process = processes.get(kill.node());
-      if (process != null) {
-        process.kill();
+      case Effect.Kill kill -> {
+        ChildProcess process = processes.get(kill.node());
+        if (process != null) {
+          process.kill();
+        }
       }
-    } else if (effect instanceof Effect.Say said) {
-      announcer.lines(said, tailFor(said), now() - startedAt).forEach(console);
-      if (said instanceof Effect.SayUp) {
-        up.countDown();
+      case Effect.Say said -> {
+        announcer.lines(said, tailFor(said), now() - startedAt).forEach(console);
+        if (said instanceof Effect.SayUp) {
+          up.countDown();
+        }
       }
     }
   }

@@ -170,20 +170,21 @@ record Supervision(
 
   private Step due(int node) {
     Child child = children.get(node - 1);
-    if (child instanceof Unsettled death) {
-      return died(node, death);
-    } else if (child instanceof Waiting w) {
-      int run = runs + 1;
-      List<Child> changed = changed(node, new Starting(run, w.failures()));
-      return new Step(
-          new Supervision(limits, changed, run, wasUp, wereReady),
-          List.of(new Effect.Start(node, run)));
-    } else if (child instanceof Stopping s) {
-      return new Step(
-          with(changed(node, new Stopping(s.run(), KILLED))),
-          List.of(new Effect.SayKilled(node, limits.stopLimit()), new Effect.Kill(node)));
-    }
-    return unchanged();
+    return switch (child) {
+      case Unsettled death -> died(node, death);
+      case Waiting w -> {
+        int run = runs + 1;
+        List<Child> changed = changed(node, new Starting(run, w.failures()));
+        yield new Step(
+            new Supervision(limits, changed, run, wasUp, wereReady),
+            List.of(new Effect.Start(node, run)));
+      }
+      case Stopping s ->
+          new Step(
+              with(changed(node, new Stopping(s.run(), KILLED))),
+              List.of(new Effect.SayKilled(node, limits.stopLimit()), new Effect.Kill(node)));
+      case Starting _, Ready _, GivenUp _, Stopped _ -> unchanged();
+    };
   }
 
   private Step stop(long now) {

@@ -104,12 +104,12 @@ final class SyntheticDevice implements AutoCloseable {
       if (isIt.test(next)) {
         return next;
       }
-      if (next.news() instanceof News.Stopped stopped) {
-        throw new IOException(stopped.problem().code() + because(stopped.problem().detail()));
-      } else if (next.news() instanceof News.Synced sync && sync.error() != null) {
-        trouble = sync.error();
-      } else if (next.news() instanceof News.Moved moved && moved.write().why() != null) {
-        trouble = moved.write().why();
+      switch (next.news()) {
+        case News.Stopped stopped ->
+            throw new IOException(stopped.problem().code() + because(stopped.problem().detail()));
+        case News.Synced sync when sync.error() != null -> trouble = sync.error();
+        case News.Moved moved when moved.write().why() != null -> trouble = moved.write().why();
+        default -> {}
       }
     }
   }

@@ -165,21 +165,13 @@ public final class SizeGuard {
   }
 
   private static long ofContent(Object content) {
-    if (content instanceof BigInteger number) {
-      return 2L + number.bitLength() / 8;
-    }
-    if (content instanceof Timestamped<?> write) {
-      return 12L + ofContent(write.value());
-    }
-    if (content instanceof JsonValue json) {
-      return 4L + json.text().length();
-    }
-    if (content instanceof SequencePart<?> part) {
-      return 40L + part.size();
-    }
-    if (content instanceof RightsRow row) {
-      return row.size();
-    }
-    return content instanceof String text ? 3L + text.length() : 16L;
+    return switch (content) {
+      case BigInteger number -> 2L + number.bitLength() / 8;
+      case Timestamped<?> write -> 12L + ofContent(write.value());
+      case JsonValue json -> 4L + json.text().length();
+      case SequencePart<?> part -> 40L + part.size();
+      case RightsRow row -> row.size();
+      default -> content instanceof String text ? 3L + text.length() : 16L;
+    };
   }
 }

@@ -212,30 +212,30 @@ final class StoreCodec {
     private Contents() {}
 
     static void write(BinaryWriter out, Object content) {
-      if (content instanceof java.math.BigInteger integer) {
-        out.writeByte(0).writeBigInteger(integer);
-      } else if (content instanceof String text) {
-        out.writeByte(1).writeString(text);
-      } else if (content instanceof Boolean flag) {
-        out.writeByte(3).writeBoolean(flag);
-      } else if (content instanceof JsonValue json) {
-        out.writeByte(5).writeString(json.text());
-      } else if (content instanceof RightsRow row) {
-        out.writeByte(6);
-        row.write(out);
-      } else if (content instanceof SequencePart<?> part) {
-        out.writeByte(part.kind() == SequenceKind.TEXT ? 7 : 8);
-        part.write(out);
-      } else if (content instanceof Timestamped<?> write) {
-        if (write.value() instanceof Boolean flag) {
-          out.writeByte(4).writeLong(write.time().packed()).writeBoolean(flag);
-        } else {
-          out.writeByte(2).writeLong(write.time().packed());
-          out.writeString(((JsonValue) write.value()).text());
+      switch (content) {
+        case java.math.BigInteger integer -> out.writeByte(0).writeBigInteger(integer);
+        case String text -> out.writeByte(1).writeString(text);
+        case Boolean flag -> out.writeByte(3).writeBoolean(flag);
+        case JsonValue json -> out.writeByte(5).writeString(json.text());
+        case RightsRow row -> {
+          out.writeByte(6);
+          row.write(out);
         }
-      } else {
-        throw new IllegalStateException(
-            "no encoding is defined for " + content.getClass().getName());
+        case SequencePart<?> part -> {
+          out.writeByte(part.kind() == SequenceKind.TEXT ? 7 : 8);
+          part.write(out);
+        }
+        case Timestamped<?> write -> {
+          if (write.value() instanceof Boolean flag) {
+            out.writeByte(4).writeLong(write.time().packed()).writeBoolean(flag);
+          } else {
+            out.writeByte(2).writeLong(write.time().packed());
+            out.writeString(((JsonValue) write.value()).text());
+          }
+        }
+        default ->
+            throw new IllegalStateException(
+                "no encoding is defined for " + content.getClass().getName());
       }
     }
 

@@ -210,18 +210,13 @@ public final class StoreGossip {
   }
 
   private void process(Input input, long nowMillis) {
-    if (input instanceof Received received) {
-      received(received.peer(), received.message(), nowMillis);
-    } else if (input instanceof Written written) {
-      written(written.parts(), nowMillis);
-    } else if (input instanceof Await await) {
-      await(await.quorum(), nowMillis);
-    } else if (input instanceof Up up) {
-      up(up, nowMillis);
-    } else if (input instanceof Down down) {
-      down(down);
-    } else {
-      tick(nowMillis);
+    switch (input) {
+      case Received received -> received(received.peer(), received.message(), nowMillis);
+      case Written written -> written(written.parts(), nowMillis);
+      case Await await -> await(await.quorum(), nowMillis);
+      case Up up -> up(up, nowMillis);
+      case Down down -> down(down);
+      case Tick _ -> tick(nowMillis);
     }
   }
 
@@ -395,56 +390,58 @@ public final class StoreGossip {
     store.peerTracker().heard(sender.name(), now);
     heard(peer, now);
     Body body = message.body();
-    if (body instanceof Push push) {
-      try {
-        pushed(peer, sender, push);
-      } finally {
-        store.announce();
-      }
-    } else if (body instanceof PushAck ack) {
-      for (PeerQueue.Item item : peer.queue.confirmed(ack.batch())) {
-        if (item.waiting() != null) {
-          item.waiting().reachedBy(peer.at);
+    switch (body) {
+      case Push push -> {
+        try {
+          pushed(peer, sender, push);
+        } finally {
+          store.announce();
         }
       }
-      pushNext(peer, now);
-    } else if (body instanceof Compare compare) {
-      respond(peer, compare, now);
-    } else if (body instanceof Equal equal) {
-      peer.unansweredSince = null;
-      peer.digests.allEqual();
-      peer.isMet = true;
-      if (equal.isAll()) {
-        restartGaps.allEqual(sender.name());
-        store.peerTracker().same(sender.name());
+      case PushAck ack -> {
+        for (PeerQueue.Item item : peer.queue.confirmed(ack.batch())) {
+          if (item.waiting() != null) {
+            item.waiting().reachedBy(peer.at);
+          }
+        }
+        pushNext(peer, now);
       }
-    } else if (body instanceof Close close) {
-      List<Integer> closed = responder.closeGaps(sender, close);
-      if (!closed.isEmpty()) {
-        out.add(new Outgoing(peer.at, new Closed(closed), closed));
-      }
-    } else if (body instanceof Closed closed) {
-      closed.buckets().forEach(bucket -> restartGaps.closed(sender.name(), bucket));
-    } else if (body instanceof Digests digests) {
-      // The first digests may have waited long for the link, and then lack the latest pushes.
-      if (peer.digests.version() > 0 || digests.status().version() == 0) {
+      case Compare compare -> respond(peer, compare, now);
+      case Equal equal -> {
         peer.unansweredSince = null;
+        peer.digests.allEqual();
+        peer.isMet = true;
+        if (equal.isAll()) {
+          restartGaps.allEqual(sender.name());
+          store.peerTracker().same(sender.name());
+        }
       }
-      peer.digests.update(digests);
-      differs(peer, sender.name(), digests.status(), now);
-    } else if (body instanceof ChangedDigests changes) {
-      peer.unansweredSince = null;
-      if (peer.digests.update(changes)) {
-        differs(peer, sender.name(), changes.status(), now);
+      case Close close -> {
+        List<Integer> closed = responder.closeGaps(sender, close);
+        if (!closed.isEmpty()) {
+          out.add(new Outgoing(peer.at, new Closed(closed), closed));
+        }
       }
-    } else if (body instanceof PageRequest request) {
-      send(peer, responder.respond(request));
-    } else if (body instanceof PageResponse pages) {
-      pages(peer, pages, now);
-    } else if (body instanceof DeltaRequest want) {
-      responder.respond(want).forEach(given -> send(peer, given));
-    } else if (body instanceof DeltaResponse given) {
-      given(peer, given, now);
+      case Closed closed ->
+          closed.buckets().forEach(bucket -> restartGaps.closed(sender.name(), bucket));
+      case Digests digests -> {
+        // The first digests may have waited long for the link, and then lack the latest pushes.
+        if (peer.digests.version() > 0 || digests.status().version() == 0) {
+          peer.unansweredSince = null;
+        }
+        peer.digests.update(digests);
+        differs(peer, sender.name(), digests.status(), now);
+      }
+      case ChangedDigests changes -> {
+        peer.unansweredSince = null;
+        if (peer.digests.update(changes)) {
+          differs(peer, sender.name(), changes.status(), now);
+        }
+      }
+      case PageRequest request -> send(peer, responder.respond(request));
+      case PageResponse pages -> pages(peer, pages, now);
+      case DeltaRequest want -> responder.respond(want).forEach(given -> send(peer, given));
+      case DeltaResponse given -> given(peer, given, now);
     }
   }
 

@@ -139,24 +139,25 @@ public final class StoreWire {
   private static void writeFailure(BinaryWriter out, Throwable error) {
     Throwable cause = Failures.cause(error);
     out.writeString(String.valueOf(cause.getMessage()));
-    if (cause instanceof KeyTypeMismatchException e) {
-      out.writeByte(MISMATCH).writeString(e.key()).writeString(e.present()).writeString(e.asked());
-    } else if (cause instanceof StoreLimitException e) {
-      out.writeByte(LIMIT).writeString(e.limit().name());
-    } else if (cause instanceof NoRightsException e) {
-      out.writeByte(NO_RIGHTS).writeBigInteger(e.wanted()).writeBigInteger(e.rights());
-    } else if (cause instanceof BadInputException e) {
-      out.writeByte(BAD_INPUT).writeString(Objects.requireNonNullElse(e.field(), ""));
-    } else if (cause instanceof QuorumNotReachedException e) {
-      out.writeByte(QUORUM).writeVarint(e.reached()).writeVarint(e.required());
-    } else if (cause instanceof DuplicateRequestException e) {
-      out.writeByte(REPEATED).writeBoolean(e.isMismatch());
-    } else if (cause instanceof StoreDatabaseException
-        || cause instanceof PartitionUnavailableException) {
-      out.writeByte(UNAVAILABLE);
-    } else {
-      LOG.error("unexpected error in a store operation of another worker", cause);
-      out.writeByte(UNEXPECTED);
+    switch (cause) {
+      case KeyTypeMismatchException e ->
+          out.writeByte(MISMATCH)
+              .writeString(e.key())
+              .writeString(e.present())
+              .writeString(e.asked());
+      case StoreLimitException e -> out.writeByte(LIMIT).writeString(e.limit().name());
+      case NoRightsException e ->
+          out.writeByte(NO_RIGHTS).writeBigInteger(e.wanted()).writeBigInteger(e.rights());
+      case BadInputException e ->
+          out.writeByte(BAD_INPUT).writeString(Objects.requireNonNullElse(e.field(), ""));
+      case QuorumNotReachedException e ->
+          out.writeByte(QUORUM).writeVarint(e.reached()).writeVarint(e.required());
+      case DuplicateRequestException e -> out.writeByte(REPEATED).writeBoolean(e.isMismatch());
+      case StoreDatabaseException _, PartitionUnavailableException _ -> out.writeByte(UNAVAILABLE);
+      default -> {
+        LOG.error("unexpected error in a store operation of another worker", cause);
+        out.writeByte(UNEXPECTED);
+      }
     }
   }
 

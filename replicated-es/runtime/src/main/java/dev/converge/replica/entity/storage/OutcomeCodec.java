@@ -56,22 +56,24 @@ final class OutcomeCodec {
 
   private static <E> void writeDecision(
       BinaryWriter out, EntityKind<?, E, ?> kind, Decision<E> decision) {
-    if (decision instanceof Decision.Discard<E> discard) {
-      out.writeByte(DISCARD).writeString(discard.reason());
-    } else if (decision instanceof Decision.Escalate<E> escalate) {
-      out.writeByte(ESCALATE).writeString(escalate.reason()).writeBoolean(escalate.applied());
-    } else if (decision instanceof Decision.Replace<E> replace) {
-      Schema<E> schema = kind.schema();
-      byte[] payload = schema.encode(replace.event());
-      // Unlike a command's events, a replacement has never passed through the codec.
-      StoredEvents.exact(
-          kind.type(), replace.event(), schema.decode(payload, schema.schemaVersion()));
-      out.writeByte(REPLACE).writeBytes(payload).writeString(replace.reason());
-    } else {
-      String reason = ((Decision.Apply<E>) decision).reason();
-      out.writeByte(reason == null ? APPLY : APPLY_WITH_REASON);
-      if (reason != null) {
-        out.writeString(reason);
+    switch (decision) {
+      case Decision.Discard<E> discard -> out.writeByte(DISCARD).writeString(discard.reason());
+      case Decision.Escalate<E> escalate ->
+          out.writeByte(ESCALATE).writeString(escalate.reason()).writeBoolean(escalate.applied());
+      case Decision.Replace<E> replace -> {
+        Schema<E> schema = kind.schema();
+        byte[] payload = schema.encode(replace.event());
+        // Unlike a command's events, a replacement has never passed through the codec.
+        StoredEvents.exact(
+            kind.type(), replace.event(), schema.decode(payload, schema.schemaVersion()));
+        out.writeByte(REPLACE).writeBytes(payload).writeString(replace.reason());
+      }
+      case Decision.Apply<E> apply -> {
+        String reason = apply.reason();
+        out.writeByte(reason == null ? APPLY : APPLY_WITH_REASON);
+        if (reason != null) {
+          out.writeString(reason);
+        }
       }
     }
   }

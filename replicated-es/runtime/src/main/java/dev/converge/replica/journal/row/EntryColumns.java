@@ -24,16 +24,11 @@ public record EntryColumns(String key, RowKind kind, byte[] payload) {
   public static final String NO_ENTITY = "";
 
   public static EntryColumns of(LogEntry entry) {
-    if (entry instanceof LogEntry.Event event) {
-      return new EntryColumns(event.key(), RowKind.EVENT, event.encoded());
-    }
-    if (entry instanceof LogEntry.Join join) {
-      return new EntryColumns(NO_ENTITY, RowKind.JOIN, join.encoded());
-    }
-    if (entry instanceof LogEntry.Floor floor) {
-      return new EntryColumns(NO_ENTITY, RowKind.FLOOR, vector(floor.seen()));
-    }
-    throw new IllegalArgumentException("unsupported log entry: " + entry);
+    return switch (entry) {
+      case LogEntry.Event event -> new EntryColumns(event.key(), RowKind.EVENT, event.encoded());
+      case LogEntry.Join join -> new EntryColumns(NO_ENTITY, RowKind.JOIN, join.encoded());
+      case LogEntry.Floor floor -> new EntryColumns(NO_ENTITY, RowKind.FLOOR, vector(floor.seen()));
+    };
   }
 
   /**

@@ -127,12 +127,10 @@ public final class JoinCodec {
 
   private static void writeRow(VersionedWriter out, LogRow row) {
     out.replica(row.origin()).number(row.lsn()).vector(row.after());
-    if (row.entry() instanceof LogEntry.Event event) {
-      out.number(1).text(event.key()).bytes(event.encoded());
-    } else if (row.entry() instanceof LogEntry.Join join) {
-      out.number(2).bytes(join.encoded());
-    } else if (row.entry() instanceof LogEntry.Floor floor) {
-      out.number(3).vector(floor.seen());
+    switch (row.entry()) {
+      case LogEntry.Event event -> out.number(1).text(event.key()).bytes(event.encoded());
+      case LogEntry.Join join -> out.number(2).bytes(join.encoded());
+      case LogEntry.Floor floor -> out.number(3).vector(floor.seen());
     }
   }
 

@@ -136,23 +136,23 @@ public final class MembershipCodec {
   // What is sent
 
   static void writeMessage(VersionedWriter out, MembershipMessage message) {
-    if (message instanceof Prepare m) {
-      writeBallot(out.number(1).number(m.epoch()), m.ballot());
-      out.replicas(m.retired());
-    } else if (message instanceof Prepared m) {
-      writeBallot(out.number(8).number(m.epoch()), m.ballot());
-      out.vector(m.held()).maybe(m.vote(), MembershipCodec::writeVote);
-    } else if (message instanceof Accept m) {
-      writeBallot(out.number(9).number(m.epoch()), m.ballot());
-      HistoryCodec.writeDecision(out, m.decision());
-    } else if (message instanceof Accepted m) {
-      writeBallot(out.number(4).number(m.epoch()), m.ballot());
-    } else if (message instanceof Overtaken m) {
-      writeBallot(out.number(5).number(m.epoch()), m.promised());
-    } else if (message instanceof Decided m) {
-      HistoryCodec.write(out.number(10), m.history());
-    } else if (message instanceof InEpoch m) {
-      out.number(7).number(m.epoch());
+    switch (message) {
+      case Prepare m -> {
+        writeBallot(out.number(1).number(m.epoch()), m.ballot());
+        out.replicas(m.retired());
+      }
+      case Prepared m -> {
+        writeBallot(out.number(8).number(m.epoch()), m.ballot());
+        out.vector(m.held()).maybe(m.vote(), MembershipCodec::writeVote);
+      }
+      case Accept m -> {
+        writeBallot(out.number(9).number(m.epoch()), m.ballot());
+        HistoryCodec.writeDecision(out, m.decision());
+      }
+      case Accepted m -> writeBallot(out.number(4).number(m.epoch()), m.ballot());
+      case Overtaken m -> writeBallot(out.number(5).number(m.epoch()), m.promised());
+      case Decided m -> HistoryCodec.write(out.number(10), m.history());
+      case InEpoch m -> out.number(7).number(m.epoch());
     }
   }
 

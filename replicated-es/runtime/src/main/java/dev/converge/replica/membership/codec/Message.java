@@ -39,15 +39,15 @@ public sealed interface Message {
     return VersionedWriter.write(
         FORMAT_VERSION,
         out -> {
-          if (message instanceof Hello m) {
-            m.description().write(out.number(1));
-            out.flag(m.asks());
-          } else if (message instanceof PledgeRequest m) {
-            out.number(2).replicas(m.members());
-          } else if (message instanceof Pledge m) {
-            out.number(3).replica(m.founder());
-          } else if (message instanceof EpochMessage m) {
-            MembershipCodec.writeMessage(out.number(4).replica(m.to()), m.message());
+          switch (message) {
+            case Hello m -> {
+              m.description().write(out.number(1));
+              out.flag(m.asks());
+            }
+            case PledgeRequest m -> out.number(2).replicas(m.members());
+            case Pledge m -> out.number(3).replica(m.founder());
+            case EpochMessage m ->
+                MembershipCodec.writeMessage(out.number(4).replica(m.to()), m.message());
           }
         });
   }

@@ -139,16 +139,13 @@ public record Bootstrap(
     if (!durable.isOpen()) {
       return stay(this);
     }
-    if (input instanceof Input.Described described) {
-      return described(described.peer(), described.description());
-    }
-    if (input instanceof Input.PledgeRequested asked) {
-      return pledgeRequested(asked.founder(), asked.members());
-    }
-    if (input instanceof Input.Pledged pledged) {
-      return pledged(pledged.peer(), pledged.founder());
-    }
-    return configured.size() == 1 ? form(ReplicaSet.first(List.of(self))) : found();
+    return switch (input) {
+      case Input.Described described -> described(described.peer(), described.description());
+      case Input.PledgeRequested asked -> pledgeRequested(asked.founder(), asked.members());
+      case Input.Pledged pledged -> pledged(pledged.peer(), pledged.founder());
+      case Input.Started _, Input.Tick _ ->
+          configured.size() == 1 ? form(ReplicaSet.first(List.of(self))) : found();
+    };
   }
 
   private static Step<Bootstrap, Effect> stay(Bootstrap state) {

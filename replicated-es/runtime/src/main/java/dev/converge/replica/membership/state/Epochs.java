@@ -269,20 +269,16 @@ public final class Epochs {
   }
 
   private void carryOut(MembershipEffect effect) {
-    if (effect instanceof MembershipEffect.Fence fence) {
-      listener.fenced(fence.replicas());
-    } else if (effect instanceof MembershipEffect.Began began) {
-      announce(began.roster());
-    } else if (effect instanceof MembershipEffect.Skipped skipped) {
-      announce(skipped.roster());
-    } else if (effect instanceof MembershipEffect.Sponsor sponsor) {
-      listener.sponsors(sponsor.change());
-    } else if (effect instanceof MembershipEffect.GaveUp gaveUp) {
-      listener.gaveUp(gaveUp.change(), gaveUp.reason());
-    } else if (effect instanceof MembershipEffect.Refused refused) {
-      listener.refused(refused.change(), refused.reason());
-    } else if (effect instanceof MembershipEffect.Diverged diverged) {
-      listener.diverged(diverged.peer(), diverged.here(), diverged.there());
+    switch (effect) {
+      case MembershipEffect.Fence fence -> listener.fenced(fence.replicas());
+      case MembershipEffect.Began began -> announce(began.roster());
+      case MembershipEffect.Skipped skipped -> announce(skipped.roster());
+      case MembershipEffect.Sponsor sponsor -> listener.sponsors(sponsor.change());
+      case MembershipEffect.GaveUp gaveUp -> listener.gaveUp(gaveUp.change(), gaveUp.reason());
+      case MembershipEffect.Refused refused -> listener.refused(refused.change(), refused.reason());
+      case MembershipEffect.Diverged diverged ->
+          listener.diverged(diverged.peer(), diverged.here(), diverged.there());
+      case MembershipEffect.Send _, MembershipEffect.Retired _ -> {}
     }
   }
 

@@ -175,20 +175,21 @@ public final class LifecycleDriver {
   }
 
   private void carryOut(LifecycleEffect effect) {
-    if (effect instanceof LifecycleEffect.RaisePromise raise) {
-      context.clock.observe(raise.time());
-      if (context.log.promise().time().compareTo(raise.time()) < 0) {
-        raise(raise);
+    switch (effect) {
+      case LifecycleEffect.RaisePromise raise -> {
+        context.clock.observe(raise.time());
+        if (context.log.promise().time().compareTo(raise.time()) < 0) {
+          raise(raise);
+        }
       }
-    } else if (effect instanceof LifecycleEffect.Fetch fetch) {
-      LOG.info("recovering missing rows from {}, up to {}", fetch.peer(), fetch.upTo());
-      context.link.fetch(fetch.peer().name(), fetch.upTo());
-    } else if (effect instanceof LifecycleEffect.AcceptWrites) {
-      listener.acceptsWrites(true);
-    } else if (effect instanceof LifecycleEffect.StopWrites) {
-      listener.acceptsWrites(false);
-    } else if (effect instanceof LifecycleEffect.ComeBack back) {
-      listener.over(back.after());
+      case LifecycleEffect.Fetch fetch -> {
+        LOG.info("recovering missing rows from {}, up to {}", fetch.peer(), fetch.upTo());
+        context.link.fetch(fetch.peer().name(), fetch.upTo());
+      }
+      case LifecycleEffect.AcceptWrites _ -> listener.acceptsWrites(true);
+      case LifecycleEffect.StopWrites _ -> listener.acceptsWrites(false);
+      case LifecycleEffect.ComeBack back -> listener.over(back.after());
+      case LifecycleEffect.AskToJoin _ -> {}
     }
   }
 

@@ -104,56 +104,65 @@ public final class StoreSerializer extends SerializerWithStringManifest {
   }
 
   private static void write(BinaryWriter out, Body body, BucketRange buckets) {
-    if (body instanceof Push push) {
-      out.writeByte(PUSH).writeVarint(push.batch()).writeBoolean(push.isAwaited());
-      writeAll(out, push.parts(), StoreSerializer::writePart);
-    } else if (body instanceof PushAck ack) {
-      out.writeByte(PUSH_ACK).writeVarint(ack.batch());
-    } else if (body instanceof Compare compare) {
-      if (compare.since() == 0) {
-        out.writeByte(COMPARE).writeLong(compare.root());
-      } else {
-        out.writeByte(COMPARE_SINCE).writeLong(compare.root()).writeVarint(compare.since());
+    switch (body) {
+      case Push push -> {
+        out.writeByte(PUSH).writeVarint(push.batch()).writeBoolean(push.isAwaited());
+        writeAll(out, push.parts(), StoreSerializer::writePart);
       }
-    } else if (body instanceof Equal equal) {
-      out.writeByte(EQUAL).writeBoolean(equal.isAll());
-    } else if (body instanceof Digests digests) {
-      if (buckets.equals(BucketRange.ALL)) {
-        out.writeByte(DIGESTS);
-      } else {
-        out.writeByte(RANGE_DIGESTS).writeVarint(buckets.first()).writeVarint(buckets.end());
+      case PushAck ack -> out.writeByte(PUSH_ACK).writeVarint(ack.batch());
+      case Compare compare -> {
+        if (compare.since() == 0) {
+          out.writeByte(COMPARE).writeLong(compare.root());
+        } else {
+          out.writeByte(COMPARE_SINCE).writeLong(compare.root()).writeVarint(compare.since());
+        }
       }
-      for (long digest : digests.digests().subList(buckets.first(), buckets.end())) {
-        out.writeLong(digest);
+      case Equal equal -> out.writeByte(EQUAL).writeBoolean(equal.isAll());
+      case Digests digests -> {
+        if (buckets.equals(BucketRange.ALL)) {
+          out.writeByte(DIGESTS);
+        } else {
+          out.writeByte(RANGE_DIGESTS).writeVarint(buckets.first()).writeVarint(buckets.end());
+        }
+        for (long digest : digests.digests().subList(buckets.first(), buckets.end())) {
+          out.writeLong(digest);
+        }
+        out.writeBytes(asOneBucketSet(digests.status()));
       }
-      out.writeBytes(asOneBucketSet(digests.status()));
-    } else if (body instanceof ChangedDigests digests) {
-      writeAll(
-          out.writeByte(CHANGED_DIGESTS),
-          List.copyOf(digests.changed().entrySet()),
-          (o, it) -> o.writeVarint(it.getKey()).writeLong(it.getValue()));
-      writeStatus(out.writeLong(digests.root()), digests.status());
-    } else if (body instanceof PageRequest request) {
-      out.writeByte(PAGE_REQUEST).writeVarint(request.pull());
-      writeAll(
-          out,
-          request.buckets(),
-          (o, position) -> writeDot(o.writeVarint(position.bucket()), position.after()));
-    } else if (body instanceof PageResponse pages) {
-      out.writeByte(PAGE_RESPONSE).writeVarint(pages.pull());
-      writeAll(out, pages.pages(), StoreSerializer::writePage);
-    } else if (body instanceof DeltaRequest want) {
-      out.writeByte(DELTA_REQUEST).writeVarint(want.pull());
-      writeAll(out, want.dots(), StoreSerializer::writeWanted);
-    } else if (body instanceof DeltaResponse given) {
-      out.writeByte(DELTA_RESPONSE).writeVarint(given.pull()).writeBoolean(given.isLast());
-      writeAll(out, given.parts(), StoreSerializer::writePart);
-    } else if (body instanceof Close close) {
-      out.writeByte(CLOSE);
-      writeAll(out, close.known(), StoreSerializer::writeWanted);
-    } else if (body instanceof Closed closed) {
-      out.writeByte(CLOSED);
-      writeAll(out, closed.buckets(), (o, bucket) -> o.writeVarint(bucket));
+      case ChangedDigests digests -> {
+        writeAll(
+            out.writeByte(CHANGED_DIGESTS),
+            List.copyOf(digests.changed().entrySet()),
+            (o, it) -> o.writeVarint(it.getKey()).writeLong(it.getValue()));
+        writeStatus(out.writeLong(digests.root()), digests.status());
+      }
+      case PageRequest request -> {
+        out.writeByte(PAGE_REQUEST).writeVarint(request.pull());
+        writeAll(
+            out,
+            request.buckets(),
+            (o, position) -> writeDot(o.writeVarint(position.bucket()), position.after()));
+      }
+      case PageResponse pages -> {
+        out.writeByte(PAGE_RESPONSE).writeVarint(pages.pull());
+        writeAll(out, pages.pages(), StoreSerializer::writePage);
+      }
+      case DeltaRequest want -> {
+        out.writeByte(DELTA_REQUEST).writeVarint(want.pull());
+        writeAll(out, want.dots(), StoreSerializer::writeWanted);
+      }
+      case DeltaResponse given -> {
+        out.writeByte(DELTA_RESPONSE).writeVarint(given.pull()).writeBoolean(given.isLast());
+        writeAll(out, given.parts(), StoreSerializer::writePart);
+      }
+      case Close close -> {
+        out.writeByte(CLOSE);
+        writeAll(out, close.known(), StoreSerializer::writeWanted);
+      }
+      case Closed closed -> {
+        out.writeByte(CLOSED);
+        writeAll(out, closed.buckets(), (o, bucket) -> o.writeVarint(bucket));
+      }
     }
   }
 
