@@ -7,8 +7,12 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Stores by key: how many keys each map has, then all keys, then all stores. The keys of a map
- * stand in the order of their first dots, which is roughly that in which they were written.
+ * The encoding of a {@link DotMap}. A <em>dot</em> identifies one operation of one replica, and a
+ * <em>dot store</em> is the part of a causal CRDT that holds the dots of its present values. A dot
+ * map has one such store for each key.
+ *
+ * <p>Several maps are written together: the number of keys of each, then all keys, then all stores.
+ * A map's keys are sorted by their first dots, which is roughly the order of their writing.
  */
 final class DotMapCodec<K, S extends DotStore> extends StoreCodec<DotMap<K, S>> {
   private final ElementCodec<K> key;

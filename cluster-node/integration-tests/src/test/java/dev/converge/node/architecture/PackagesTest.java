@@ -84,7 +84,8 @@ class PackagesTest {
           directory.substring(directory.indexOf(SOURCES) + SOURCES.length()).replace('/', '.');
       if (name.matches(".*\\.(internal|replica)\\b.*")) {
         assertThat(api).doesNotContain(name);
-      } else if (!directory.matches("(examples|benchmarks|language-tests)/.*")) {
+      } else if (!directory.matches("(examples|benchmarks|language-tests)/.*|.*runtime.*/pekko")) {
+        // The entity module describes the package that it shares with the runtime.
         assertThat(ROOT.resolve(directory).resolve("package-info.java"))
             .content(UTF_8)
             .contains(

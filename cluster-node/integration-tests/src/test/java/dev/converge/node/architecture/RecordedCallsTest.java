@@ -11,7 +11,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.node.json.Json;
-import dev.converge.pekko.Entities;
+import dev.converge.replica.region.PartitionCalls;
 import dev.converge.replica.remote.Service;
 import dev.converge.replica.remote.Wire;
 import dev.converge.replica.wire.Forms;
@@ -132,7 +132,7 @@ class RecordedCallsTest {
           field.setAccessible(true);
           Service<?, ?> service = (Service<?, ?>) field.get(null);
           assertThat(declared.put(service.name(), service)).as(service.name()).isNull();
-          if (type.getPackageName().equals(Entities.class.getPackageName())) {
+          if (type.getPackageName().equals(PartitionCalls.class.getPackageName())) {
             withHeader.add(service.name());
           }
         }

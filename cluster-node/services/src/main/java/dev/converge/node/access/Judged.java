@@ -13,11 +13,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of the rules for a state.
+ * What the access rules say about one state of an entity, in the form that the index of groups
+ * stores. A link is the rules' result for the entity by itself: its parent and its own readers.
  *
+ * @param key the entity's type and id
  * @param link null if the state cannot be read
- * @param passed see {@link PassedLinks}
- * @param sortKeys by the id of each index of its type
+ * @param passed the links of its former states; see {@link PassedLinks}
+ * @param grants the groups that the entity gives to users, as a team does to its members
+ * @param isComplete false if the state cannot be read, or the deployed code has skipped events
+ * @param sortKeys the entity's positions in the indexes of its type, by the id of each index
  */
 record Judged(
     String key,

@@ -9,13 +9,18 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a linearizable command: what it saw and did. The entity fills it in before it
+ * One run of a linearizable command: what it saw and did. A command runs again if it turns out to
+ * have missed an event. In each <em>round</em>, the waiting commands of an entity run in a row, and
+ * then wait together until their outcomes are final. The entity fills an attempt in before it
  * responds, and only the receiver of that response reads it.
  */
 public final class Attempt {
   private enum Stage {
+    /** It has not reached its entity yet. */
     WAITING,
+    /** Its caller no longer waits, so it never runs. */
     SKIPPED,
+    /** Another event came between it and its predecessor, so it waits for the next round. */
     DEFERRED,
     RUN
   }
@@ -73,7 +78,8 @@ public final class Attempt {
 
   /** Records that the command has failed on that state, and stored nothing. */
   public void refused(LiveEntity<?, ?, ?> live) {
-    // The state may include events of earlier attempts, which a spoiled entity does not store.
+    // The state may include events of earlier attempts, which an entity that must reload does not
+    // store.
     isRefused = !live.isSpoiled() || predecessor() == null;
     stage = isRefused ? stage : Stage.DEFERRED;
   }

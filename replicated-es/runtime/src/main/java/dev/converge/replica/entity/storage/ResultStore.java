@@ -28,9 +28,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One journal's stored results of folds, and the rules for their validity. Thread-safe.
+ * One journal's stored results of folds, and the rules for their validity. A <em>result</em> is the
+ * outcome of an event that has left memory; storing it spares the next reader a fold of the
+ * entity's history. A <em>block</em> has the results of up to 64 consecutive events. Thread-safe.
  *
- * <p>Each block has a stamp, and a reader sees only those with a current one:
+ * <p>Each block has a <em>stamp</em>, which is a hash of the conditions under which it was
+ * computed. A reader sees only the blocks whose conditions still hold:
  *
  * <ul>
  *   <li>Final results of an entity with a snapshot hold as long as the type's definition does.
