@@ -31,6 +31,7 @@ import dev.converge.pekko.WriteLevel;
 import dev.converge.pekko.feed.FeedCursor;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -88,8 +89,9 @@ final class ApiTour {
         .extracting(it -> it.effect().orElseThrow().toString())
         .startsWith("Bid[amount=9]")
         .hasSize(3);
-    assertThat(get(entities.stateHash(lots.type(), sold.id())).orElseThrow().version())
-        .isEqualTo(answer.version());
+    // This also runs on the last release, where the hash's class has another package.
+    Optional<?> hash = get(entities.stateHash(lots.type(), sold.id()));
+    assertThat(hash).get().asString().endsWith(" of " + answer.version());
     assertThat(entities.ids(lots.type(), key, key + "due", 2))
         .containsExactly(key + "held", key + "open");
     assertThat(entities.finalTime()).isNotEqualTo(HybridTimestamp.ZERO);
