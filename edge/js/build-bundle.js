@@ -9,9 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
-import { renamed } from './bundle-names.js';
-import { ordered } from './bundle-order.js';
-import { SHORT_NAMES } from './internal-names.js';
+import { minifySync } from 'vite';
 
 const SOURCE = fileURLToPath(new URL('client', import.meta.url));
 const TARGET = fileURLToPath(new URL('bundle', import.meta.url));
@@ -34,11 +32,7 @@ async function compile(input, external) {
     format: 'esm',
     charset: 'utf8',
     // The names of public methods and properties stay. The npm package has the sources, for debugging.
-    minifySyntax: true,
-    minifyWhitespace: true,
-    minifyIdentifiers: true,
-    mangleProps: new RegExp(`^(${Object.keys(SHORT_NAMES).join('|')})$`),
-    mangleCache: SHORT_NAMES,
+    minify: true,
     metafile: true,
     write: false,
     ...input,
@@ -84,9 +78,11 @@ for (const name of optional.sort()) {
 }
 const exports = [...shared].map(([key, alias]) => `export { ${key.replace(' ', ` as ${alias} } from './`)}';`);
 const contents = [`export * from './${ENTRY}';`, ...exports].join('\n');
-const { text } = await compile({ stdin: { contents, resolveDir: SOURCE }, minifyIdentifiers: false }, ifDynamic);
+const { text } = await compile({ stdin: { contents, resolveDir: SOURCE } }, ifDynamic);
+// Vite's minifier chooses names that compress better than those of esbuild.
+const { code, errors } = minifySync(ENTRY, text, { module: true, compress: { target: 'es2022' } });
+if (errors.length) throw new Error(errors[0].message);
 // The parts are exported under their minified names, which costs fewer bytes than the aliases.
-const code = renamed(ordered(text));
 const locals = new Map([...code.matchAll(/([\w$]+) as (_part\d+)/g)].map(([, local, alias]) => [alias, local]));
 for (const name in modules) modules[name] = modules[name].replace(/_part\d+/g, (alias) => locals.get(alias));
 modules[ENTRY] = code.replace(/(,[\w$]+ as _part\d+)+/, `,${[...new Set(locals.values())].sort()}`);

@@ -1,5 +1,5 @@
 // The types of the package's main entry point.
-export type { FileBytes, FileEvent, FileRef, FileUpload } from './files-types.js';
+export type { FileBytes, FileRef } from './files-types.js';
 export * from './index.js';
 export type * from './typed.js';
 export type {
@@ -11,6 +11,8 @@ export type {
   DocumentState,
   Edit,
   Events,
+  FileEvent,
+  FileUpload,
   Filter,
   ListState,
   Model,

@@ -1,6 +1,6 @@
 // Transfers of files. They use HTTP requests of their own, so that the sync connection stays free for writes.
-/** @import { FileRow, FileUpload } from './files-types.js' */
-/** @import { Code, CodedError, Json, Named, Options } from './types.js' */
+/** @import { FileRow } from './files-types.js' */
+/** @import { Code, CodedError, FileUpload, Json, Named, Options } from './types.js' */
 /** @typedef {CodedError & { problem?: string, offset?: number, after?: number }} FileError */
 /** @typedef {{ offset: number, size: number, complete: boolean, safe: boolean }} FileProgress */
 import { demand, failure } from './errors.js';

@@ -1,6 +1,6 @@
 // References to files, and the rows that hold their content.
-/** @import { Content, FileBytes, FileRef, FileRow } from './files-types.js' */
-/** @import { Json, Named, Platform, Storage } from './types.js' */
+/** @import { FileBytes, FileRef, FileRow } from './files-types.js' */
+/** @import { Content, Json, Named, Platform, Storage } from './types.js' */
 /** @typedef {Uint8Array<ArrayBuffer>} Bytes */
 import { demand, failure } from './errors.js';
 import { hex, sha256 } from './json.js';

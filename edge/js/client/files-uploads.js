@@ -1,6 +1,7 @@
 /** @import { Files } from './files.js' */
 /** @import { FileError } from './files-link.js' */
-/** @import { Content, CopyRow, FileEvent, FileRow, FileUpload } from './files-types.js' */
+/** @import { CopyRow, FileRow } from './files-types.js' */
+/** @import { Content, FileEvent, FileUpload } from './types.js' */
 /** @import { FileWorker } from './files-worker.js' */
 /** @import { Tab } from './tab.js' */
 /** @typedef {{ release(): void, tries: number, notBefore: number, sent: number, size?: number, isOrphan: boolean, wasRefused?: boolean }} Attempts */

@@ -1,7 +1,7 @@
 // Attachments. The client loads this module when files are first used.
-/** @import { Content, FileBytes, FileRef, FileRow, FileUpload } from './files-types.js' */
+/** @import { FileBytes, FileRef, FileRow } from './files-types.js' */
 /** @import { Tab } from './tab.js' */
-/** @import { Filter, Named, Platform } from './types.js' */
+/** @import { Content, FileUpload, Filter, Named, Platform } from './types.js' */
 /** @import { Writer } from './writer.js' */
 import { demand, storageFailure } from './errors.js';
 import { FileLink } from './files-link.js';

@@ -1,5 +1,5 @@
 /** @import { Events, Filter, Json, JsonObject, Options, Query, Row, SetAside, Status, SyncResult, Write } from './types.js' */
-/** @import { FileUpload } from './files-types.js' */
+/** @import { FileUpload } from './types.js' */
 /** @import { Batch, DocumentsOf, Opened, Schemas } from './typed.js' */
 import { writeBatch } from './batch.js';
 import { Entity, SharedDocument, SharedList, SharedText, SharedValue } from './entities.js';

@@ -1,5 +1,3 @@
-import type { Content, FileEvent } from './files-types.js';
-
 /** A JSON value whose shape is defined by its entity type. Integers beyond 2^53 are represented as `bigint`. */
 // biome-ignore lint/suspicious/noExplicitAny: states and commands have the shapes of users' own types
 export type Json = any;
@@ -685,4 +683,31 @@ export interface Piece {
   before?: string;
   /** Code points or elements; none if they are deleted. */
   content?: Json[];
+}
+
+/** The part of a `Blob` that the client needs of a stored file. */
+export interface Content {
+  readonly size: number;
+  slice(start: number, end: number): Content;
+  arrayBuffer(): Promise<ArrayBuffer>;
+}
+
+/** A file that this device has to deliver, and that a majority of the nodes does not have yet. */
+export interface FileUpload extends Named {
+  /** The `$file` of the reference. */
+  hash: string;
+}
+
+/** The progress of an upload. */
+export interface FileEvent extends FileUpload {
+  size: number;
+  /** The number of bytes that the gateway has. */
+  sent: number;
+  /**
+   * `sent`: one node has the file. `safe`: a majority has it. `failed`: the device keeps the file and will retry.
+   * `dropped`: the reference was removed, the upload or its refused write was dropped, or the entity was erased.
+   */
+  status: 'sending' | 'sent' | 'safe' | 'failed' | 'dropped';
+  code?: Code;
+  error?: string;
 }

@@ -1,6 +1,5 @@
 // Attachments in SQLite. The client lists all rows often, so their content is stored apart, and read only on demand.
-/** @import { Content } from '../client/files-types.js' */
-/** @import { Json } from '../client/types.js' */
+/** @import { Content, Json } from '../client/types.js' */
 /** @import { Connection } from './connection.js' */
 import { demand } from '../client/errors.js';
 import { fromKey, fromText, toKey, toText } from './codec.js';

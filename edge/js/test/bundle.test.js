@@ -24,28 +24,6 @@ test('every module finds its imports, and has the exports of its source', async 
   }
 });
 
-test('the bundle renames no property that is public, stored or sent', async () => {
-  const { SHORT_NAMES } = await import(new URL('../internal-names.js', BUNDLE).href);
-  /** @param {string} name */
-  const source = (name) => read(`../client/${name}`).replace(/\/\*.*?\*\//gs, '');
-  const internal = /^export \w+ (Session|Identity|Moment|Effect|Piece|Locks) .*?(\n\n|^})/gms;
-  const declared = ['types.ts', 'typed.ts', 'files-types.ts', 'frames.js'].map((it) =>
-    source(it).replace(internal, ''),
-  );
-  const fields = new Set(declared.join('').match(/\w+(?=\??:)/g));
-  assert.ok(fields.has('checkpoint') && fields.has('upTo') && !fields.has('isThrough'));
-  for (const [name, short] of Object.entries(SHORT_NAMES)) assert.ok(short && !fields.has(name), name);
-});
-
-test('the bundle renames no export of a module that is loaded on demand, which is read as a property', async () => {
-  const { SHORT_NAMES } = await import(new URL('../internal-names.js', BUNDLE).href);
-  const paths = names.flatMap((name) => [...read(name).matchAll(/import\(["`]([^"`]*)/g)].map(([, path]) => `${path}`));
-  assert.ok(paths.includes('./increments.js'));
-  for (const path of paths) {
-    for (const key of Object.keys(await import(new URL(path, BUNDLE).href))) assert.ok(!(key in SHORT_NAMES), key);
-  }
-});
-
 test('the client loads its optional modules, which share its classes', async () => {
   const { EdgeClient } = await import(new URL('index.js', BUNDLE).href);
   const { MemoryStore } = await import(new URL('memory.js', BUNDLE).href);

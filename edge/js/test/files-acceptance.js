@@ -1,8 +1,7 @@
 // Attachments against a real node. `AttachmentsOnDevicesTest` runs this, with a quota of 1 MiB for each entity,
 // and files of at most 2 MiB.
 /** @import { TestContext } from 'node:test' */
-/** @import { FileEvent } from '../client/files-types.js' */
-/** @import { Options } from '../client/types.js' */
+/** @import { FileEvent, Options } from '../client/types.js' */
 import 'fake-indexeddb/auto';
 import assert from 'node:assert/strict';
 import { createHash, randomUUID } from 'node:crypto';
