@@ -89,7 +89,7 @@ public final class ConfigLoader {
       LoadedConfig loaded =
           load(
               file.toString(),
-              Utf8Files.parse(file, warnings),
+              Utf8Files.parse(file),
               overrides(ConfigFactory.systemProperties()),
               warnings);
       List<Problem> problems = new ArrayList<>();
@@ -101,7 +101,8 @@ public final class ConfigLoader {
     } catch (ConfigException e) {
       throw unreadable(file.toString(), e);
     } catch (IOException e) {
-      throw new InvalidConfigException("The configuration file " + file + " cannot be read: " + e);
+      throw new InvalidConfigException(
+          "The configuration file " + file + " cannot be read: " + e.getMessage());
     }
   }
 

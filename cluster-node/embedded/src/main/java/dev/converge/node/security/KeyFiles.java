@@ -79,11 +79,11 @@ public record KeyFiles(
   }
 
   private static List<Object> parts(Path file) throws IOException {
+    String text = Utf8Files.readSecret(file);
     List<Object> parts = new ArrayList<>();
     // The parser sees a block only at the start of a line, and files are often joined with cat.
     try (PEMParser parser =
-        new PEMParser(
-            new StringReader(Utf8Files.readSecret(file).replace("-----BEGIN ", "\n-----BEGIN ")))) {
+        new PEMParser(new StringReader(text.replace("-----BEGIN ", "\n-----BEGIN ")))) {
       for (Object part = parser.readObject(); part != null; part = parser.readObject()) {
         parts.add(part);
       }

@@ -498,7 +498,7 @@ class ConfigLoaderTest {
     String text = "converge.node {\n name = a\n data-dir = \"Zürich\" }";
     Path file = folder.resolve("other.conf");
     Files.write(file, text.getBytes(StandardCharsets.ISO_8859_1));
-    String problem = file + ":3 contains the byte 0xFC, which is not UTF-8; save the file as UTF-8";
+    String problem = file + ":3 is not UTF-8; save the file as UTF-8";
 
     assertThatThrownBy(() -> ConfigLoader.load(file)).hasMessageEndingWith(problem);
     assertThat(rejected("include \"other\"")).endsWith(problem);
@@ -508,7 +508,7 @@ class ConfigLoaderTest {
     for (Charset wide : List.of(StandardCharsets.UTF_16, StandardCharsets.UTF_16LE)) {
       Files.write(file, text.getBytes(wide));
       assertThatThrownBy(() -> ConfigLoader.load(file))
-          .hasMessageEndingWith(file + " is UTF-16; save it as UTF-8");
+          .hasMessageEndingWith(file + ":1 is not UTF-8; save the file as UTF-8");
     }
   }
 

@@ -90,11 +90,11 @@ class ConfigSlipsTest {
   }
 
   @Test
-  void aCommentInAnotherEncodingGetsAWarning() throws Exception {
+  void aCommentInAnotherEncodingIsRefusedWithItsLine() throws Exception {
     String text = "converge.node.name = a\n# Zürich";
     Path file = Files.writeString(folder.resolve("node.conf"), text, StandardCharsets.ISO_8859_1);
-    assertThat(ConfigLoader.load(file, warnings::add).node().name()).isEqualTo("a");
-    assertThat(warnings).singleElement().asString().contains("node.conf:2", "0xFC");
+    assertThatThrownBy(() -> ConfigLoader.load(file))
+        .hasMessageContaining("node.conf:2 is not UTF-8");
   }
 
   @Test

@@ -9,9 +9,7 @@ import com.typesafe.config.ConfigIncluderFile;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigParseable;
-import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigSyntax;
-import dev.converge.node.config.Problem;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,11 +17,8 @@ import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,42 +27,30 @@ import org.jspecify.annotations.Nullable;
  * data folder under such a name, and begin anew.
  *
  * @param parser what includes files once they are looked at; the parser sets it itself
- * @param faults collects the first invalid byte of each file
  */
-public record Utf8Files(@Nullable ConfigIncluder parser, List<Problem> faults)
+public record Utf8Files(@Nullable ConfigIncluder parser)
     implements ConfigIncluder, ConfigIncluderFile {
   private static final List<String> ENDINGS = List.of("", ".conf", ".json", ".properties");
   private static final String BYTE_ORDER_MARK = "\uFEFF";
-  private static final String REPLACEMENT = "\uFFFD";
 
   /**
-   * Parses a configuration file. Invalid bytes in comments are harmless, and cause a warning.
+   * Reads a file as UTF-8, without its byte order marks, of which joined files have several.
    *
-   * @throws ConfigException if it, or one that it includes, is not UTF-8 or not understood
+   * @throws IOException naming the file and the line, if it has another encoding
    */
-  public static Config parse(Path file, Consumer<Problem> warnings) throws IOException {
-    Utf8Files files = new Utf8Files(null, new ArrayList<>());
-    Config config = files.read(file);
-    if (!files.faults.isEmpty()
-        && config.root().render(ConfigRenderOptions.concise()).contains(REPLACEMENT)) {
-      Problem first = files.faults.get(0);
-      throw new ConfigException.Generic(first.where() + " " + first.what());
-    }
-    files.faults.stream().distinct().forEach(warnings);
-    return config;
-  }
-
-  /** Reads a file with a secret, which a redirection in Windows PowerShell writes as UTF-16. */
   public static String readSecret(Path file) throws IOException {
-    byte[] bytes = Files.readAllBytes(file);
-    boolean isUtf16 = bytes.length > 1 && (bytes[0] & 0xFE) == 0xFE;
-    return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-        .replace(BYTE_ORDER_MARK, "");
+    return decode(file).replace(BYTE_ORDER_MARK, "");
   }
 
-  private Config read(Path file) throws IOException {
+  /**
+   * Parses a configuration file.
+   *
+   * @throws ConfigException if it, or one that it includes, is not understood
+   * @throws IOException if it cannot be read as UTF-8
+   */
+  public static Config parse(Path file) throws IOException {
     ConfigParseOptions options =
-        ConfigParseOptions.defaults().setAllowMissing(false).setIncluder(this);
+        ConfigParseOptions.defaults().setAllowMissing(false).setIncluder(new Utf8Files(null));
     String text = text(file);
     // Elsewhere the parser skips the mark; here it would be part of the first key.
     return text.startsWith(BYTE_ORDER_MARK) && file.toString().endsWith(".properties")
@@ -82,23 +65,22 @@ public record Utf8Files(@Nullable ConfigIncluder parser, List<Problem> faults)
     return file.getParent() == null ? Path.of(".").resolve(file) : file;
   }
 
-  private String text(Path file) throws IOException {
-    byte[] bytes = Files.readAllBytes(file);
-    if (bytes.length > 1 && (bytes[0] == 0 || bytes[1] == 0 || (bytes[0] & 0xFE) == 0xFE)) {
-      throw new ConfigException.Generic(file + " is UTF-16; save it as UTF-8");
+  private static String decode(Path file) throws IOException {
+    ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+    CharBuffer buffer = CharBuffer.allocate(bytes.remaining());
+    boolean isInvalid = StandardCharsets.UTF_8.newDecoder().decode(bytes, buffer, true).isError();
+    String text = buffer.flip().toString();
+    // Zero bytes are valid UTF-8, but occur only in text of another encoding.
+    int end = text.indexOf(0) < 0 ? text.length() : text.indexOf(0);
+    if (isInvalid || end < text.length()) {
+      long line = 1 + text.chars().limit(end).filter(c -> c == '\n').count();
+      throw new IOException(file + ":" + line + " is not UTF-8; save the file as UTF-8");
     }
-    ByteBuffer in = ByteBuffer.wrap(bytes);
-    CharBuffer text = CharBuffer.allocate(bytes.length);
-    if (StandardCharsets.UTF_8.newDecoder().decode(in, text, true).isError()) {
-      long line = 1 + text.flip().chars().filter(c -> c == '\n').count();
-      String what =
-          String.format(
-              Locale.ROOT,
-              "contains the byte 0x%02X, which is not UTF-8; save the file as UTF-8",
-              bytes[in.position()]);
-      faults.add(new Problem("a comment", file + ":" + line, what));
-    }
-    String decoded = new String(bytes, StandardCharsets.UTF_8);
+    return text;
+  }
+
+  private static String text(Path file) throws IOException {
+    String decoded = decode(file);
     if (!file.toString().endsWith(".properties") && isMisreadAsOneLine(decoded)) {
       throw new ConfigException.Generic(
           file + " ends its lines with CR alone; save it with LF or CRLF line ends");
@@ -123,7 +105,7 @@ public record Utf8Files(@Nullable ConfigIncluder parser, List<Problem> faults)
 
   @Override
   public ConfigIncluder withFallback(ConfigIncluder fallback) {
-    return new Utf8Files(fallback, faults);
+    return new Utf8Files(fallback);
   }
 
   @Override
@@ -143,7 +125,7 @@ public record Utf8Files(@Nullable ConfigIncluder parser, List<Problem> faults)
     return ((ConfigIncluderFile) Objects.requireNonNull(parser)).includeFile(context, what);
   }
 
-  private void check(File file) {
+  private static void check(File file) {
     if (file.isFile()) {
       try {
         if (text(file.toPath()).startsWith(BYTE_ORDER_MARK)

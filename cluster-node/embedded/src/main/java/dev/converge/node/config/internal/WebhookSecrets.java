@@ -29,7 +29,12 @@ final class WebhookSecrets {
     if (Files.size(file) > MAX_FILE_BYTES) {
       throw new IOException("names " + file + ", which is too large for a secret; " + REMEDY);
     }
-    String text = Utf8Files.readSecret(file);
+    String text;
+    try {
+      text = Utf8Files.readSecret(file);
+    } catch (IOException e) {
+      throw new IOException("names a file that cannot be read: " + e.getMessage(), e);
+    }
     List<SecretKeySpec> secrets = new ArrayList<>();
     for (String line : text.lines().map(String::strip).filter(it -> !it.isEmpty()).toList()) {
       byte[] secret = decoded(line.startsWith(PREFIX) ? line.substring(PREFIX.length()) : line);

@@ -61,10 +61,17 @@ class WebhookSettingsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void aSecretFileMayHaveAByteOrderMarkAPrefixAndSeveralLines(String encoding) throws Exception {
+  @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE"})
+  void aSecretFileInAnotherEncodingThanUtf8IsRefusedByName(String encoding) throws Exception {
+    Files.writeString(folder.resolve("hook.key"), SECRET, Charset.forName(encoding));
+    assertThatThrownBy(() -> load(""))
+        .hasMessageContainingAll("billing.secret-file", "hook.key:1 is not UTF-8");
+  }
+
+  @Test
+  void aSecretFileMayHaveAByteOrderMarkAPrefixAndSeveralLines() throws Exception {
     String text = "\uFEFFwhsec_" + SECRET + " \r\n\r\n" + SECRET + "\r\n";
-    Files.writeString(folder.resolve("hook.key"), text, Charset.forName(encoding));
+    Files.writeString(folder.resolve("hook.key"), text);
     assertThat(load("").secrets())
         .hasSize(2)
         .allSatisfy(secret -> assertThat(secret.getEncoded()).isEqualTo(new byte[32]));

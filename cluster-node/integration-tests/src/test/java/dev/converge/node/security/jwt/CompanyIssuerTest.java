@@ -83,12 +83,20 @@ class CompanyIssuerTest {
   void theCaIsTrustedAlsoFromAFileThatWindowsHasSaved() throws Exception {
     String pem = Files.readString(folder.resolve("ca.crt"));
     String windows = pem.replace("\n", "\r\n");
-    for (byte[] bytes :
-        List.of(
-            pem.getBytes(UTF_8), ("\uFEFF" + windows).getBytes(UTF_8), windows.getBytes(UTF_16))) {
+    for (byte[] bytes : List.of(pem.getBytes(UTF_8), ("\uFEFF" + windows).getBytes(UTF_8))) {
       startTrusting(Files.write(folder.resolve("saved.crt"), bytes));
       get("/v1/session", issuer.token("ada", "write")).expect(200);
     }
+  }
+
+  @Test
+  void aFileInUtf16StopsTheStart() throws Exception {
+    Path file =
+        Files.writeString(
+            folder.resolve("wide.crt"), Files.readString(folder.resolve("ca.crt")), UTF_16);
+    assertThatThrownBy(() -> startTrusting(file))
+        .isInstanceOf(StartupException.class)
+        .hasMessageContaining("wide.crt:1 is not UTF-8");
   }
 
   @Test

@@ -3,9 +3,13 @@ package dev.converge.node.cli.common;
 import dev.converge.edge.client.internal.shell.RedactedAddress;
 import dev.converge.edge.internal.mqtt.Broker;
 import dev.converge.node.cli.local.LocalLayout;
-import dev.converge.node.config.internal.Utf8Files;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.Reader;
 import java.net.URI;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -189,12 +193,16 @@ public final class Addresses {
           .map(String::strip)
           .filter(token -> !token.isEmpty());
     }
-    try {
-      String token = Utf8Files.readSecret(tokenFile).strip();
+    try (InputStream in = Files.newInputStream(tokenFile);
+        Reader text = MarkedText.open(in, StandardCharsets.UTF_8)) {
+      String token = text.readAllAsString().strip();
       if (token.isEmpty()) {
         throw new CommandFailedException("--token-file " + tokenFile + " is empty");
       }
       return Optional.of(token);
+    } catch (CharacterCodingException _) {
+      throw new CommandFailedException(
+          "--token-file " + tokenFile + " is not UTF-8; save the file as UTF-8");
     } catch (IOException e) {
       throw new CommandFailedException("--token-file " + tokenFile + " cannot be read: " + e);
     }

@@ -82,7 +82,7 @@ final class Preflight {
   private static void checkSettings(Path file, LocalTopology topology) throws StartupException {
     Config said;
     try {
-      said = Utf8Files.parse(file, _ -> {}); // each node logs the warnings
+      said = Utf8Files.parse(file);
     } catch (NoSuchFileException e) {
       throw new StartupException(
           "The configuration file " + file + " cannot be read: it does not exist.", e);

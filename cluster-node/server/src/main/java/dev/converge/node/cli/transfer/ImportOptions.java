@@ -154,8 +154,8 @@ public final class ImportOptions {
       names = "--encoding",
       paramLabel = "NAME",
       description =
-          "Character encoding, such as windows-1250. Default: UTF-8, UTF-16 or windows-1252,"
-              + " as detected.")
+          "Character encoding of a file without a byte order mark, such as windows-1252 for"
+              + " Excel's plain CSV. Default: UTF-8.")
   @Nullable Charset encoding;
 
   @Option(

@@ -53,7 +53,7 @@ public final class Importer {
       throws IOException {
     Consumer<String> notices = endpoint.terminal()::notice;
     TargetType type = new TargetType(endpoint.type(), endpoint.description(), options.command);
-    InputFile file = InputFile.of(path, options.encoding, notices);
+    InputFile file = InputFile.of(path, options.encoding);
     try (RowSource source = RowSource.of(file, options, type, notices)) {
       Importer importer = new Importer(endpoint, file, type, source, options);
       importer.requireUniqueIds();

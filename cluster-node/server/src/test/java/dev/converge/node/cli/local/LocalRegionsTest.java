@@ -119,7 +119,7 @@ class LocalRegionsTest {
     Files.writeString(settings, "converge.partitions.count = 8", StandardCharsets.UTF_16);
 
     assertThatThrownBy(() -> Preflight.run(layout(1, 1, GIVEN, Optional.of(settings)), false))
-        .hasMessageContaining("wide.conf is UTF-16; save it as UTF-8");
+        .hasMessageContaining("wide.conf:1 is not UTF-8; save the file as UTF-8");
   }
 
   @Test

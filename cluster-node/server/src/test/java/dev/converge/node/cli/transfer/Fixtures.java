@@ -60,7 +60,7 @@ final class Fixtures {
     ImportOptions options = options(arguments);
     TargetType type = new TargetType(hosted.type().name(), description(hosted), options.command);
     List<String> notices = new ArrayList<>();
-    InputFile input = InputFile.of(file, options.encoding, notices::add);
+    InputFile input = InputFile.of(file, options.encoding);
     try (RowSource source = RowSource.of(input, options, type, notices::add)) {
       List<String> steps = new ArrayList<>();
       Step.readAll(

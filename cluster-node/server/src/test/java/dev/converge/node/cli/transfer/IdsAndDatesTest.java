@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -138,15 +137,6 @@ class IdsAndDatesTest {
             step -> assertThat(step).contains("is not a date"),
             step -> assertThat(step).contains("format the column as a date"),
             step -> assertThat(step).contains("clock change"));
-  }
-
-  @Test
-  void a_guessed_encoding_is_announced_with_a_word_to_check() throws IOException {
-    byte[] polish = "id,city\na,Gdańsk\n".getBytes(Charset.forName("windows-1250"));
-    assertThat(Fixtures.read(NOTE, Files.write(folder.resolve("pl.csv"), polish)).notices())
-        .singleElement()
-        .asString()
-        .contains("line 2", "'Gdañsk'", "--encoding");
   }
 
   @Test

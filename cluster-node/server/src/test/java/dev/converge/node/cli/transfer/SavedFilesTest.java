@@ -70,8 +70,7 @@ class SavedFilesTest {
     Map<String, byte[]> variants = new LinkedHashMap<>();
     texts.forEach((name, text) -> variants.put(name, text.getBytes(UTF_8)));
     variants.put("UTF-16LE", (BOM + CLEAN.replace(',', '\t')).getBytes(UTF_16LE));
-    variants.put("UTF-16BE without a mark", CLEAN.getBytes(UTF_16BE));
-    variants.put("Windows-1252", CLEAN.getBytes(Charset.forName("windows-1252")));
+    variants.put("UTF-16BE", (BOM + CLEAN).getBytes(UTF_16BE));
     ByteArrayOutputStream packed = new ByteArrayOutputStream();
     try (OutputStream out = new GZIPOutputStream(packed)) {
       out.write(CLEAN.getBytes(UTF_8));
@@ -98,6 +97,28 @@ class SavedFilesTest {
           .as(variant.getKey())
           .isEqualTo(clean.survey().fingerprint());
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "windows-1252,Zoë Müller,3",
+    "windows-1250,Gdańsk,3",
+    "windows-1251,Иванов,3",
+    "UTF-16LE,Ada,1",
+    "UTF-16BE,Zoë,1"
+  })
+  void another_encoding_is_never_guessed_but_can_be_given(String encoding, String name, int line)
+      throws IOException {
+    Path file =
+        file("other.csv", ("id,name\r\na,x\r\nb," + name).getBytes(Charset.forName(encoding)));
+    assertStops(file, "Line " + line + " of " + file, "--encoding");
+    assertThat(Fixtures.read(NOTE, file, "--encoding", encoding).steps().getLast()).contains(name);
+  }
+
+  @Test
+  void an_invalid_byte_far_into_a_file_is_reported_with_its_line() throws IOException {
+    String rows = "id,n\n" + "a,1\n".repeat(9_000) + "é,2\nb,3\n";
+    assertStops(file("late.csv", rows.getBytes(Charset.forName("windows-1252"))), "Line 9002 of");
   }
 
   @Test

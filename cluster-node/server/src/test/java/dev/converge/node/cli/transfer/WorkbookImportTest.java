@@ -165,8 +165,7 @@ class WorkbookImportTest {
     ImportOptions options = Fixtures.options("--generate-ids");
     TargetType type = new TargetType("note", Fixtures.description(NOTE), null);
     Path rejected = folder.resolve("rejected.csv");
-    try (RowSource source =
-        RowSource.of(InputFile.of(file, null, text -> {}), options, type, text -> {})) {
+    try (RowSource source = RowSource.of(InputFile.of(file, null), options, type, text -> {})) {
       RejectsFile rejects = new RejectsFile(rejected, source);
       Step.readAll(source, type, step -> rejects.append(source.rejection(step.origin(), "why")));
     }

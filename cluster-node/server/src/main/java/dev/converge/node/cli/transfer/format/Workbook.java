@@ -44,7 +44,14 @@ public final class Workbook implements Closeable {
 
   /** Returns whether a file is a workbook of any kind, or another archive. */
   public static boolean isWorkbook(Path path) throws IOException {
-    return List.of(ZIP, COMPOUND_FILE).contains(signature(path));
+    try (InputStream in = Files.newInputStream(path)) {
+      return isWorkbook(in);
+    }
+  }
+
+  /** Returns whether a stream starts as a workbook of any kind, or as another archive. */
+  public static boolean isWorkbook(InputStream in) throws IOException {
+    return List.of(ZIP, COMPOUND_FILE).contains(HexFormat.of().formatHex(in.readNBytes(4)));
   }
 
   private static String signature(Path path) throws IOException {
