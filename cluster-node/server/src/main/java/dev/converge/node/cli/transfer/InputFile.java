@@ -61,7 +61,8 @@ final class InputFile {
     }
     try (Reader reader = open()) {
       // Zero bytes are valid UTF-8, but no table starts with them.
-      if (reader.read() == 0 || reader.read() == 0) {
+      int first = reader.read();
+      if (first == 0 || reader.read() == 0) {
         throw wrongEncoding(0);
       }
       reader.transferTo(Writer.nullWriter());
