@@ -99,15 +99,6 @@
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence_${scala.binary}</artifactId>
     </dependency>
-    <!-- Converge does not use Pekko HTTP, but plugins can. -->
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-http_${scala.binary}</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-http-core_${scala.binary}</artifactId>
-    </dependency>
     <dependency>
       <groupId>org.scala-lang</groupId>
       <artifactId>scala-library</artifactId>
