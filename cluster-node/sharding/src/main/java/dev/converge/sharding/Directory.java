@@ -1,6 +1,7 @@
 package dev.converge.sharding;
 
 import dev.converge.replica.remote.Region.WorkerState;
+import dev.converge.replica.threads.ClassicProps;
 import dev.converge.sharding.Message.Reported;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,13 +13,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.Props;
-import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.UntypedAbstractActor;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.Member;
@@ -55,7 +54,7 @@ final class Directory {
     cluster = Cluster.get(system);
     ((ExtendedActorSystem) system)
         .systemActorOf(
-            Props.create(Inbox.class, () -> new Inbox()).withDispatcher(Exchange.DISPATCHER),
+            ClassicProps.of(Inbox.class, () -> new Inbox()).withDispatcher(Exchange.DISPATCHER),
             INBOX);
   }
 
@@ -171,12 +170,13 @@ final class Directory {
         .orElse(member.address().hostPort());
   }
 
-  private final class Inbox extends AbstractActor {
+  private final class Inbox extends UntypedAbstractActor {
     @Override
-    public Receive createReceive() {
-      return receiveBuilder()
-          .match(Reported.class, it -> reports.put(it.member(), it.report()))
-          .build();
+    public void onReceive(Object message) {
+      switch (message) {
+        case Reported it -> reports.put(it.member(), it.report());
+        default -> unhandled(message);
+      }
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.converge.sharding;
 
 import dev.converge.replica.remote.Region.Delivery;
 import dev.converge.replica.remote.Region.Request;
+import dev.converge.replica.threads.ClassicProps;
 import dev.converge.replica.threads.Failures;
 import dev.converge.replica.threads.Scheduler;
 import dev.converge.sharding.Message.Batch;
@@ -25,13 +26,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
-import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.Props;
-import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.UntypedAbstractActor;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent;
 
@@ -93,7 +92,7 @@ final class Exchange {
     this.endpoint =
         ((ExtendedActorSystem) system)
             .systemActorOf(
-                Props.create(Endpoint.class, () -> new Endpoint()).withDispatcher(DISPATCHER),
+                ClassicProps.of(Endpoint.class, () -> new Endpoint()).withDispatcher(DISPATCHER),
                 ENDPOINT);
     locateAll();
   }
@@ -289,7 +288,7 @@ final class Exchange {
    * Receives calls and replies, and sends them in batches. A batch has what accumulated while the
    * thread was busy, and never waits for more.
    */
-  private final class Endpoint extends AbstractActor {
+  private final class Endpoint extends UntypedAbstractActor {
 
     private final Map<ActorRef, Outbox> outboxes = new HashMap<>();
 
@@ -304,21 +303,19 @@ final class Exchange {
     }
 
     @Override
-    public Receive createReceive() {
-      return receiveBuilder()
-          .match(Send.class, this::enqueue)
-          .matchEquals(Flush.NOW, _ -> flush())
-          .match(Batch.class, this::unpack)
-          // A worker of 0.7.0 also sends calls and replies singly.
-          .match(Call.class, call -> received(call, getSender()))
-          .match(Reply.class, Exchange.this::received)
-          .match(Located.class, located -> located(located, getSender()))
-          .match(
-              ClusterEvent.UnreachableMember.class,
-              event -> routes.forget(event.member().address()))
-          .match(ClusterEvent.MemberRemoved.class, event -> removed(event.member().address()))
-          .matchAny(_ -> {})
-          .build();
+    public void onReceive(Object message) {
+      switch (message) {
+        case Send send -> enqueue(send);
+        case Flush _ -> flush();
+        case Batch batch -> unpack(batch);
+        // A worker of 0.7.0 also sends calls and replies singly.
+        case Call call -> received(call, getSender());
+        case Reply reply -> Exchange.this.received(reply);
+        case Located located -> located(located, getSender());
+        case ClusterEvent.UnreachableMember event -> routes.forget(event.member().address());
+        case ClusterEvent.MemberRemoved event -> removed(event.member().address());
+        default -> {}
+      }
     }
 
     private void enqueue(Send send) {

@@ -1,23 +1,22 @@
 package dev.converge.sharding;
 
 import com.typesafe.config.Config;
+import dev.converge.replica.threads.ClassicProps;
 import dev.converge.replica.threads.Scheduler;
 import dev.converge.sharding.Message.Locate;
 import dev.converge.sharding.Message.Located;
 import java.util.Optional;
-import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.PoisonPill;
-import org.apache.pekko.actor.Props;
-import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.UntypedAbstractActor;
 import org.apache.pekko.cluster.sharding.ClusterSharding;
 import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
 import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.jspecify.annotations.Nullable;
 
 /** The only entity of a shard. Its partition is assigned to the worker for as long as it lives. */
-final class PartitionActor extends AbstractActor {
+final class PartitionActor extends UntypedAbstractActor {
   private static final String TYPE = "converge-partition";
 
   private final int partition = Integer.parseInt(getSelf().path().name());
@@ -46,7 +45,7 @@ final class PartitionActor extends AbstractActor {
     return ClusterSharding.get(system)
         .start(
             TYPE,
-            Props.create(PartitionActor.class, () -> new PartitionActor(ends, endpoint)),
+            ClassicProps.of(PartitionActor.class, () -> new PartitionActor(ends, endpoint)),
             ClusterShardingSettings.create(
                 all.getConfig("converge-region-sharding")
                     .withFallback(all.getConfig("pekko.cluster.sharding"))),
@@ -61,17 +60,17 @@ final class PartitionActor extends AbstractActor {
   }
 
   @Override
-  public Receive createReceive() {
-    ActorRef self = getSelf();
-    return receiveBuilder()
-        .match(Locate.class, locate -> getSender().tell(located(locate), endpoint))
-        .matchEquals(
-            Stop.HAND_OVER,
-            _ ->
-                services
-                    .handOver(partition)
-                    .whenComplete((_, _) -> self.tell(PoisonPill.getInstance(), self)))
-        .build();
+  public void onReceive(Object message) {
+    switch (message) {
+      case Locate locate -> getSender().tell(located(locate), endpoint);
+      case Stop _ -> {
+        ActorRef self = getSelf();
+        services
+            .handOver(partition)
+            .whenComplete((_, _) -> self.tell(PoisonPill.getInstance(), self));
+      }
+      default -> unhandled(message);
+    }
   }
 
   private Located located(Locate locate) {

@@ -2,11 +2,11 @@ package dev.converge.sharding;
 
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.remote.WorkerProbes;
+import dev.converge.replica.threads.ClassicProps;
 import java.util.concurrent.CompletableFuture;
-import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.UntypedAbstractActor;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
@@ -16,7 +16,7 @@ import org.slf4j.Logger;
  * Keeps this worker and those of 0.6.0 or older out of one cluster, because they cannot open a
  * partition that it has hosted. Whichever came last goes, as a rule before it gets a partition.
  */
-final class ReleaseGuard extends AbstractActor {
+final class ReleaseGuard extends UntypedAbstractActor {
   private static final Logger LOG = Loggers.of(ReleaseGuard.class);
 
   private final Cluster cluster = Cluster.get(getContext().getSystem());
@@ -32,7 +32,7 @@ final class ReleaseGuard extends AbstractActor {
     CompletableFuture<String> refusal = new CompletableFuture<>();
     ((ExtendedActorSystem) system)
         .systemActorOf(
-            Props.create(ReleaseGuard.class, () -> new ReleaseGuard(refusal))
+            ClassicProps.of(ReleaseGuard.class, () -> new ReleaseGuard(refusal))
                 .withDispatcher(Exchange.DISPATCHER),
             "converge-releases");
     return refusal;
@@ -48,11 +48,12 @@ final class ReleaseGuard extends AbstractActor {
   }
 
   @Override
-  public Receive createReceive() {
-    return receiveBuilder()
-        .match(ClusterEvent.MemberJoined.class, event -> joined(event.member()))
-        .match(ClusterEvent.MemberUp.class, event -> up(event.member()))
-        .build();
+  public void onReceive(Object message) {
+    switch (message) {
+      case ClusterEvent.MemberJoined event -> joined(event.member());
+      case ClusterEvent.MemberUp event -> up(event.member());
+      default -> unhandled(message);
+    }
   }
 
   private void joined(Member member) {

@@ -2,6 +2,7 @@ package dev.converge.node.extension;
 
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.replica.threads.ClassicProps;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -12,7 +13,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.Address;
@@ -20,6 +20,7 @@ import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.UntypedAbstractActorWithTimers;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.ClusterEvent.MemberRemoved;
@@ -27,7 +28,7 @@ import org.apache.pekko.cluster.ClusterEvent.MemberUp;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the nodes of the cluster's other members, and tells them of this one. */
-final class Members extends AbstractActorWithTimers {
+final class Members extends UntypedAbstractActorWithTimers {
   static final String NAME = "converge";
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final String TICK = "tick";
@@ -72,7 +73,7 @@ final class Members extends AbstractActorWithTimers {
    * @param start is told the others then, once
    */
   static Props props(NodeConfig config, int firstNodes, Consumer<Collection<Member>> start) {
-    return Props.create(Members.class, () -> new Members(config, firstNodes, start));
+    return ClassicProps.of(Members.class, () -> new Members(config, firstNodes, start));
   }
 
   @Override
@@ -88,15 +89,16 @@ final class Members extends AbstractActorWithTimers {
   }
 
   @Override
-  public Receive createReceive() {
-    return receiveBuilder()
-        .match(MemberUp.class, event -> up(event.member().address()))
-        .match(MemberRemoved.class, event -> silent.remove(event.member().address()))
-        .match(Tick.class, _ -> look())
-        .match(String.class, this::hear)
-        .match(ActorIdentity.class, this::identified)
-        .match(ConvergeNode.class, this::runs)
-        .build();
+  public void onReceive(Object message) {
+    switch (message) {
+      case MemberUp event -> up(event.member().address());
+      case MemberRemoved event -> silent.remove(event.member().address());
+      case Tick _ -> look();
+      case String text -> hear(text);
+      case ActorIdentity identity -> identified(identity);
+      case ConvergeNode running -> runs(running);
+      default -> unhandled(message);
+    }
   }
 
   private void up(Address address) {

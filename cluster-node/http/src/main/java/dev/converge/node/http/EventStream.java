@@ -15,11 +15,11 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
+import scala.PartialFunction;
 
 /**
  * A response of Server-Sent Events: a stream of documents without consecutive duplicates, and with
@@ -141,15 +141,13 @@ public final class EventStream {
                 one -> () -> unsent.isClosed() ? Source.empty() : encode.apply(one, unsent))
             // A failure would otherwise overtake the element that is being encoded.
             .recover(
-                new PFBuilder<Throwable, Supplier<Source<ByteString, NotUsed>>>()
-                    .matchAny(error -> () -> Source.single(problem(Problem.of(error))))
-                    .build())
+                PartialFunction.<Throwable, Supplier<Source<ByteString, NotUsed>>>fromFunction(
+                    error -> () -> Source.single(problem(Problem.of(error)))))
             .mapAsync(1, share::compute)
             // Nor may a failure to encode interrupt the element that is being sent.
             .recover(
-                new PFBuilder<Throwable, Source<ByteString, NotUsed>>()
-                    .matchAny(error -> Source.single(problem(Problem.of(error))))
-                    .build())
+                PartialFunction.<Throwable, Source<ByteString, NotUsed>>fromFunction(
+                    error -> Source.single(problem(Problem.of(error)))))
             .flatMapConcat(pieces -> pieces)
             .watchTermination((none, ended) -> {
               StreamEnd.then(ended, unsent::close);
@@ -166,9 +164,8 @@ public final class EventStream {
                 MediaTypes.EVENT_STREAM,
                 events
                     .recover(
-                        new PFBuilder<Throwable, ByteString>()
-                            .matchAny(error -> problem(Problem.of(error)))
-                            .build())
+                        PartialFunction.<Throwable, ByteString>fromFunction(
+                            error -> problem(Problem.of(error))))
                     .keepAlive(HEARTBEAT_EVERY, () -> HEARTBEAT)));
   }
 

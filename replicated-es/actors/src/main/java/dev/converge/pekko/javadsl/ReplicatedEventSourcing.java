@@ -130,7 +130,7 @@ public final class ReplicatedEventSourcing {
     EntityRef<C, ?, ?> entity = entities.get(type, id);
     return Behaviors.setup(context -> {
       var ref = new ReplicatedEntityRef<C>(context.getSystem(), type, entity);
-      return Behaviors.receiveMessage(command -> {
+      return Behaviors.receive((_, command) -> {
         ref.tell(command);
         return Behaviors.same();
       });

@@ -17,9 +17,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
-import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
-import scala.jdk.javaapi.FutureConverters;
 
 /**
  * Pekko's journal plugin over a {@link JournalDatabase}: all entities of a replica write to one
@@ -29,7 +27,7 @@ import scala.jdk.javaapi.FutureConverters;
  * <p>A write is <em>rejected</em> if it cannot be serialised or is {@linkplain FencedException
  * fenced}; it <em>fails</em> if the database does not take it. Nothing of it is stored then.
  */
-public final class ReplicaLogJournal extends AsyncWriteJournal {
+public final class ReplicaLogJournal extends AsyncWriteJournal implements Pekko2Plugins.Journal {
   private static final int PAGE = 500;
 
   private final CompletionStage<JournalDatabase> database;
@@ -58,7 +56,7 @@ public final class ReplicaLogJournal extends AsyncWriteJournal {
   }
 
   @Override
-  public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(
+  public PluginFuture<Iterable<Optional<Exception>>> doAsyncWriteMessages(
       Iterable<AtomicWrite> messages) {
     List<CompletableFuture<Optional<Exception>>> outcomes = new ArrayList<>();
     for (AtomicWrite message : messages) {
@@ -67,7 +65,7 @@ public final class ReplicaLogJournal extends AsyncWriteJournal {
       outcome.whenComplete((_, _) -> inFlight.remove(message.persistenceId(), outcome));
       outcomes.add(outcome.toCompletableFuture());
     }
-    return FutureConverters.asScala(
+    return PluginFuture.of(
         CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
             .thenApply(_ -> outcomes.stream().map(CompletableFuture::join).toList()));
   }
@@ -100,7 +98,7 @@ public final class ReplicaLogJournal extends AsyncWriteJournal {
   }
 
   @Override
-  public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long to) {
+  public PluginFuture<Void> doAsyncDeleteMessagesTo(String persistenceId, long to) {
     return run(opened -> {
       if (opened.reader().highest(persistenceId) > 0) {
         throw new JournalException(
@@ -115,7 +113,7 @@ public final class ReplicaLogJournal extends AsyncWriteJournal {
   }
 
   @Override
-  public Future<Void> doAsyncReplayMessages(
+  public PluginFuture<Void> doAsyncReplayMessages(
       String persistenceId, long from, long to, long max, Consumer<PersistentRepr> consumer) {
     return run(opened -> {
       long next = from;
@@ -166,7 +164,7 @@ public final class ReplicaLogJournal extends AsyncWriteJournal {
    * by the new one.
    */
   @Override
-  public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long from) {
+  public PluginFuture<Long> doAsyncReadHighestSequenceNr(String persistenceId, long from) {
     return query(
         inFlight
             .getOrDefault(persistenceId, database)
@@ -179,7 +177,7 @@ public final class ReplicaLogJournal extends AsyncWriteJournal {
   }
 
   @SuppressWarnings("NullAway") // null is the only value of Void
-  private Future<Void> run(Action action) {
+  private PluginFuture<Void> run(Action action) {
     return query(
         database,
         opened -> {
@@ -191,8 +189,8 @@ public final class ReplicaLogJournal extends AsyncWriteJournal {
   /**
    * Runs a database call outside the plugin's actor, whose dispatcher has too few threads to block.
    */
-  private <T> Future<T> query(CompletionStage<JournalDatabase> ready, Query<T> query) {
-    return FutureConverters.asScala(
+  private <T> PluginFuture<T> query(CompletionStage<JournalDatabase> ready, Query<T> query) {
+    return PluginFuture.of(
         ready.thenApplyAsync(
             opened -> opened.readCurrent("the journal", () -> query.on(opened)), blocking));
   }

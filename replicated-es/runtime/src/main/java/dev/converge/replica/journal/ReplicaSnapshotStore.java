@@ -18,8 +18,6 @@ import org.apache.pekko.persistence.snapshot.japi.SnapshotStore;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.slf4j.Logger;
-import scala.concurrent.Future;
-import scala.jdk.javaapi.FutureConverters;
 import scala.jdk.javaapi.OptionConverters;
 
 /**
@@ -27,7 +25,7 @@ import scala.jdk.javaapi.OptionConverters;
  * StoredSnapshot}, and an ordinary actor its deserialized snapshot. Configured by {@link
  * JournalDatabase#pluginConfig}; it passes Pekko's test kit for snapshot stores.
  */
-public final class ReplicaSnapshotStore extends SnapshotStore {
+public final class ReplicaSnapshotStore extends SnapshotStore implements Pekko2Plugins.Snapshots {
   private static final Logger LOG = Loggers.of(ReplicaSnapshotStore.class);
 
   private final CompletionStage<JournalDatabase> database;
@@ -48,7 +46,7 @@ public final class ReplicaSnapshotStore extends SnapshotStore {
   }
 
   @Override
-  public Future<Optional<SelectedSnapshot>> doLoadAsync(
+  public PluginFuture<Optional<SelectedSnapshot>> doLoadAsync(
       String persistenceId, SnapshotSelectionCriteria criteria) {
     return call(opened -> {
       long to = criteria.maxSequenceNr();
@@ -96,8 +94,8 @@ public final class ReplicaSnapshotStore extends SnapshotStore {
   }
 
   @Override
-  public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object state) {
-    return FutureConverters.asScala(
+  public PluginFuture<Void> doSaveAsync(SnapshotMetadata metadata, Object state) {
+    return PluginFuture.of(
         database.thenCompose(opened -> {
           try {
             CompletableFuture<Void> done = new CompletableFuture<>();
@@ -127,7 +125,7 @@ public final class ReplicaSnapshotStore extends SnapshotStore {
   }
 
   @Override
-  public Future<Void> doDeleteAsync(SnapshotMetadata metadata) {
+  public PluginFuture<Void> doDeleteAsync(SnapshotMetadata metadata) {
     boolean anyTime = metadata.timestamp() == 0;
     return delete(
         metadata.persistenceId(),
@@ -138,7 +136,8 @@ public final class ReplicaSnapshotStore extends SnapshotStore {
   }
 
   @Override
-  public Future<Void> doDeleteAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
+  public PluginFuture<Void> doDeleteAsync(
+      String persistenceId, SnapshotSelectionCriteria criteria) {
     return delete(
         persistenceId,
         criteria.minSequenceNr(),
@@ -148,7 +147,7 @@ public final class ReplicaSnapshotStore extends SnapshotStore {
   }
 
   @SuppressWarnings("NullAway") // null is the only value of Void
-  private Future<Void> delete(
+  private PluginFuture<Void> delete(
       String persistenceId, long from, long to, long fromTime, long toTime) {
     return call(opened -> {
       opened.snapshots().deletePlain(persistenceId, from, to, fromTime, toTime);
@@ -159,8 +158,8 @@ public final class ReplicaSnapshotStore extends SnapshotStore {
   /**
    * Runs a database call outside the plugin's actor, whose dispatcher has too few threads to block.
    */
-  private <T> Future<T> call(Call<T> call) {
-    return FutureConverters.asScala(
+  private <T> PluginFuture<T> call(Call<T> call) {
+    return PluginFuture.of(
         database.thenApplyAsync(
             opened -> opened.read("snapshots", () -> call.on(opened)), blocking));
   }

@@ -1,5 +1,7 @@
 package dev.converge.replica.threads;
 
+import java.lang.reflect.InvocationTargetException;
+import org.apache.pekko.actor.ActorRefFactory;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.ActorMaterializer;
 import org.apache.pekko.stream.ActorMaterializerSettings;
@@ -16,7 +18,21 @@ public final class Materializers {
    */
   @SuppressWarnings("deprecation") // no other API selects the supervisor's dispatcher
   public static Materializer on(ActorSystem system, String dispatcher) {
-    return ActorMaterializer.create(
-        ActorMaterializerSettings.create(system).withDispatcher(dispatcher), system);
+    var settings = ActorMaterializerSettings.apply(system).withDispatcher(dispatcher);
+    try {
+      // Its return type differs between Pekko 1 and 2, so a direct call would link against only
+      // one.
+      return (Materializer)
+          ActorMaterializer.class
+              .getMethod("apply", ActorMaterializerSettings.class, ActorRefFactory.class)
+              .invoke(null, settings, system);
+    } catch (InvocationTargetException e) {
+      throw e.getCause() instanceof RuntimeException cause
+          ? cause
+          : new IllegalStateException(e.getCause());
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(
+          "this version of Pekko is not supported; see docs/pekko.md", e);
+    }
   }
 }

@@ -30,8 +30,10 @@ import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
 import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.stream.scaladsl.Flow;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
+import scala.collection.immutable.Seq;
 
 /**
  * The streamed bodies of forwarded responses. The receiving worker pulls one piece at a time, as
@@ -83,14 +85,21 @@ public final class StreamedBodies {
         response
             .body()
             .bytes()
-            .groupedWeighted(PIECE, bytes -> (long) bytes.size())
-            .map(all -> all.stream().reduce(ByteString.emptyByteString(), ByteString::concat))
+            .via(inPieces())
+            .map(all -> all.foldLeft(ByteString.emptyByteString(), ByteString::concat))
             .runWith(
                 Sink.<ByteString>queue().withAttributes(Attributes.inputBuffer(1, 1)),
                 materializer);
     return pull(id, pieces, caller)
         .thenApply(first ->
             ResponseEnvelope.of(response, first, region.worker(), isLast(first) ? "" : id));
+  }
+
+  /** Groups bytes into pieces. Pekko 1 and 2 have this operator in common only in Scala's API. */
+  @SuppressWarnings("unchecked") // Java cannot see that an operator of a flow returns a flow
+  private static Flow<ByteString, Seq<ByteString>, NotUsed> inPieces() {
+    return (Flow<ByteString, Seq<ByteString>, NotUsed>)
+        Flow.<ByteString>apply().groupedWeighted(PIECE, bytes -> (long) bytes.size());
   }
 
   private static boolean isLast(byte[] piece) {

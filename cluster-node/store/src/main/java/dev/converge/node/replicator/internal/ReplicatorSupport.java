@@ -38,7 +38,7 @@ public final class ReplicatorSupport {
       ActorContext<A> context, Function<R, A> adapter) {
     ActorRef<Adapted> parent = context.messageAdapter(Adapted.class, it -> (A) it.message().get());
     return context.spawnAnonymous(
-        Behaviors.<R>receiveMessage(change -> {
+        Behaviors.<R>receive((_, change) -> {
           parent.tell(new Adapted(() -> adapter.apply(change)));
           return Behaviors.same();
         }));

@@ -42,7 +42,7 @@ public final class LateMessages {
     if (!isWatching.getAndSet(true)) {
       ActorRef<DeadLetter> watcher =
           system.systemActorOf(
-              Behaviors.receiveMessage(letter -> {
+              Behaviors.receive((_, letter) -> {
                 take(letter);
                 return Behaviors.same();
               }),

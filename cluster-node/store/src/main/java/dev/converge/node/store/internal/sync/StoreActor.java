@@ -1,7 +1,8 @@
 package dev.converge.node.store.internal.sync;
 
-import org.apache.pekko.actor.AbstractActor;
+import dev.converge.replica.threads.ClassicProps;
 import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.UntypedAbstractActor;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.ClusterEvent.MemberEvent;
@@ -12,7 +13,7 @@ import org.apache.pekko.cluster.Member;
  * The actor behind {@link AttachedTransport}: it receives the messages of other stores, and follows
  * the cluster's members, whatever their status. A member's data center is its store's name.
  */
-public final class StoreActor extends AbstractActor {
+public final class StoreActor extends UntypedAbstractActor {
   public static final String NAME = "converge-store";
 
   private final Cluster cluster = Cluster.get(getContext().getSystem());
@@ -23,7 +24,7 @@ public final class StoreActor extends AbstractActor {
   }
 
   public static Props props(AttachedTransport transport) {
-    return Props.create(StoreActor.class, () -> new StoreActor(transport));
+    return ClassicProps.of(StoreActor.class, () -> new StoreActor(transport));
   }
 
   @Override
@@ -39,12 +40,13 @@ public final class StoreActor extends AbstractActor {
   }
 
   @Override
-  public Receive createReceive() {
-    return receiveBuilder()
-        .match(StoreMessage.class, transport::received)
-        .match(MemberRemoved.class, event -> left(event.member()))
-        .match(MemberEvent.class, event -> joined(event.member()))
-        .build();
+  public void onReceive(Object message) {
+    switch (message) {
+      case StoreMessage received -> transport.received(received);
+      case MemberRemoved event -> left(event.member());
+      case MemberEvent event -> joined(event.member());
+      default -> unhandled(message);
+    }
   }
 
   private void joined(Member member) {
