@@ -83,7 +83,7 @@
     <!-- For those that compute for long: the default collector's barriers and threads slow them down. -->
     <computing.jvm>-XX:+UseParallelGC ${machine.jvm} ${locale.jvm}</computing.jvm>
 
-    <!-- What the product runs on -->
+    <!-- What the product runs on. "Libraries" in CONTRIBUTING.md says why some are held back. -->
     <scala.binary>2.13</scala.binary>
     <scala.version>2.13.18</scala.version>
     <pekko.version>1.7.0</pekko.version>
@@ -92,7 +92,6 @@
     <pekko-projection.version>1.0.0</pekko-projection.version>
     <pekko-multi-node-testkit.version>1.4.0</pekko-multi-node-testkit.version>
     <typesafe-config.version>1.4.10</typesafe-config.version>
-    <!-- Before changing this, read "The journal" in replicated-es/DESIGN.md; run CONTRIBUTING.md's kill tests. -->
     <h2.version>2.4.240</h2.version>
     <!-- A module that cannot do without a banned library names it here, with its reason. -->
     <banned.exception>none:none</banned.exception>
@@ -130,7 +129,6 @@
     <jmh.version>1.37</jmh.version>
     <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
-    <!-- Version 2 has another style, which would change most files. -->
     <google-java-format.version>2.0.0</google-java-format.version>
   </properties>
 
