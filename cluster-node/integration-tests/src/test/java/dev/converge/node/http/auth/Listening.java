@@ -73,6 +73,10 @@ public final class Listening implements AutoCloseable {
             "listening",
             ConfigFactory.parseString(settings)
                 .withFallback(ConfigFactory.parseResources("converge-http.conf"))
+                // A node derives these two from its configuration.
+                .withFallback(
+                    ConfigFactory.parseString(
+                        "pekko.http.server { max-connections = 1024, parsing.max-content-length = 8m }"))
                 .withFallback(ConfigFactory.load()));
     HttpMetrics metrics = new HttpMetrics(registry);
     Endpoint endpoint = new Endpoint("127.0.0.1", port);
