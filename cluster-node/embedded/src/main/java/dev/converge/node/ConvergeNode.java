@@ -104,11 +104,20 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    * builder(ConfigLoader.load(file))}.
    */
   public static NodeBuilder builder(LoadedConfig config) {
-    return builder(config.node()).settings(config.raw());
+    return builder(config.node());
   }
 
   /**
    * Starts a node with the built-in entity types.
+   *
+   * @throws StartupException if the node cannot start; anything already started is stopped
+   */
+  public static ConvergeNode start(NodeConfig config) throws StartupException {
+    return builder(config).start();
+  }
+
+  /**
+   * Starts a node with the built-in entity types and more settings.
    *
    * @param raw settings that override the node's defaults, such as {@code pekko.loglevel}
    * @throws StartupException if the node cannot start; anything already started is stopped
@@ -329,7 +338,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    *     cannot open its remote port
    */
   public void introduce(String name, Endpoint remote) {
-    if (!Exposure.authenticatesPeers(config, wiring.setup().raw())) {
+    if (!Exposure.authenticatesPeers(config)) {
       throw new IllegalStateException(
           "%s cannot tell %s from a stranger; %s".formatted(this.name, name, Exposure.ADD_SECRET));
     }

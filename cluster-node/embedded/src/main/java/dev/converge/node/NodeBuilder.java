@@ -2,7 +2,6 @@ package dev.converge.node;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.internal.NodeSettings;
 import dev.converge.node.config.internal.PartitionSettings;
@@ -37,7 +36,7 @@ public final class NodeBuilder {
   private final NodeConfig config;
   private final List<EntityType<?, ?, ?>> hosted = new ArrayList<>();
   private final List<HostedType<?, ?, ?>> served = new ArrayList<>();
-  private Config settings = ConfigFactory.empty();
+  private Config settings;
   private LongSupplier wallMillis = MachineClock.SYSTEM;
   private boolean hasHttp = true;
   private boolean runsActorPlugins;
@@ -46,6 +45,7 @@ public final class NodeBuilder {
 
   NodeBuilder(NodeConfig config) {
     this.config = config;
+    this.settings = config.settings();
   }
 
   /**
@@ -165,14 +165,18 @@ public final class NodeBuilder {
           .forEach(type -> ActorLink.Spawner.serializeWith(type, system, true));
     }
     try {
-      Optional<RegionSettings> region = RegionSettings.from(settings, config);
-      Config raw = NodeSettings.complete(settings);
+      NodeConfig node = NodeSettings.complete(config.withSettings(settings));
+      Optional<RegionSettings> region = node.region();
       // One of several partitions restarts within its node, and so do those of a worker.
-      boolean canReturn =
-          restarts || region.isPresent() || PartitionSettings.from(raw).isPartitioned();
+      if (restarts
+          || region.isPresent()
+          || PartitionSettings.from(node.settings()).isPartitioned()) {
+        node =
+            node.withSettings(
+                RetirementSettings.withSuspension(node.settings(), region.isPresent()));
+      }
       return new NodeSetup(
-          region.map(it -> it.applyTo(config)).orElse(config),
-          canReturn ? RetirementSettings.withSuspension(raw, region.isPresent()) : raw,
+          region.isPresent() ? region.get().applyTo(node) : node,
           unserved,
           List.copyOf(served),
           wallMillis,

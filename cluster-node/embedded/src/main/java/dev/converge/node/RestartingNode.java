@@ -49,6 +49,15 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
    *
    * @throws StartupException if the node cannot start; anything already started is stopped
    */
+  public static RestartingNode start(NodeConfig config) throws StartupException {
+    return ConvergeNode.builder(config).startRestarting();
+  }
+
+  /**
+   * Starts a node with the built-in entity types and more settings.
+   *
+   * @throws StartupException if the node cannot start; anything already started is stopped
+   */
   public static RestartingNode start(NodeConfig config, Config raw) throws StartupException {
     return start(config, raw, MachineClock.SYSTEM);
   }

@@ -96,7 +96,7 @@ public final class RuledNode implements AutoCloseable {
                     ConfigUtil.quoteString(folder.resolve("tokens").toString()), issuer.url());
     config =
         ConfigLoader.load(Files.writeString(folder.resolve("node.conf"), settings + RULES + more));
-    node = ConvergeNode.start(config.node(), config.raw());
+    node = ConvergeNode.start(config.node());
     String user = issuer.token("first", "read");
     for (String path :
         List.of("/health/ready", "/v1/entities/job", "/v1/entities/job?index=by-rank&count=true")) {
@@ -114,7 +114,7 @@ public final class RuledNode implements AutoCloseable {
 
   /** Starts the stopped node on its data. */
   public void start() throws Exception {
-    node = ConvergeNode.start(config.node(), config.raw());
+    node = ConvergeNode.start(config.node());
   }
 
   public void backUp(Path file) throws Exception {
@@ -254,7 +254,7 @@ public final class RuledNode implements AutoCloseable {
             Files.writeString(
                 folder.resolve(name + ".conf"),
                 Files.readString(folder.resolve("node.conf")) + settings));
-    ConvergeNode started = ConvergeNode.start(peer.node(), peer.raw());
+    ConvergeNode started = ConvergeNode.start(peer.node());
     await()
         .atMost(LIMIT)
         .until(() -> Requests.text(joiner.http(), "GET", "/health/ready", "").statusCode() == 200);

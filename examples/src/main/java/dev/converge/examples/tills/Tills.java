@@ -54,7 +54,7 @@ public final class Tills implements ExampleMain {
     out.println("Starting a node and a hub with their data in " + data + ".");
     out.flush();
     LoadedConfig config = config();
-    ConvergeNode node = ConvergeNode.start(config.node(), config.raw());
+    ConvergeNode node = ConvergeNode.start(config.node());
     try {
       Runtime.getRuntime().addShutdownHook(new Thread(node::stop, "stop"));
       return runHub(script, out);

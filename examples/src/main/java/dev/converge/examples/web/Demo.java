@@ -54,7 +54,7 @@ public final class Demo implements AutoCloseable {
     DevUsers server = DevUsers.start(issuer, data, "--port", files::find);
     Demo demo;
     try {
-      demo = new Demo(example, server, ConvergeNode.start(config.node(), config.raw()), port);
+      demo = new Demo(example, server, ConvergeNode.start(config.node()), port);
     } catch (StartupException | RuntimeException e) {
       server.close();
       throw e;

@@ -76,7 +76,7 @@ final class Backups {
     LoadedConfig config =
         ConfigLoader.load(Files.writeString(folder.resolve(name + ".conf"), settings));
     OfflineRestore.run(config.node(), file, BackupContents.check(file), until);
-    ConvergeNode node = ConvergeNode.start(config.node(), config.raw());
+    ConvergeNode node = ConvergeNode.start(config.node());
     try {
       Map<String, Long> balances = Books.read(new JsonHttp("http://127.0.0.1:" + port));
       assertThat(balances).hasSize(Books.ACCOUNTS);

@@ -57,7 +57,7 @@ public final class RulesTestKit {
 
   private RulesTestKit(LoadedConfig config) throws InvalidConfigException {
     List<Problem> problems = new ArrayList<>();
-    RuleSettings settings = RuleSettings.from(NodeSettings.complete(config.raw()), config.node());
+    RuleSettings settings = NodeSettings.complete(config.node()).rules();
     book =
         new RuleBook(
             settings, config.node().documents(), () -> wallMillis.getAsLong(), problems::add);

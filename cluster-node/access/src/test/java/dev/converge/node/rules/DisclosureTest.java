@@ -11,7 +11,6 @@ import dev.converge.entity.internal.builtin.Document;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
-import dev.converge.node.config.internal.RuleSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
@@ -59,11 +58,7 @@ class DisclosureTest {
     entities = node.entities()::get;
     rules =
         new CelRulesProvider()
-            .compile(
-                RuleSettings.from(config.raw(), config.node()),
-                config.node().documents(),
-                node.types(),
-                () -> false);
+            .compile(config.node().rules(), config.node().documents(), node.types(), () -> false);
     await().atMost(Duration.ofSeconds(60)).until(node::isReady);
   }
 

@@ -1,6 +1,5 @@
 package dev.converge.node.features;
 
-import com.typesafe.config.Config;
 import dev.converge.node.backup.JdbcActorBackup;
 import dev.converge.node.backup.Part;
 import dev.converge.node.config.NodeConfig;
@@ -30,17 +29,17 @@ final class ActorParts {
     if (!isWorker) {
       parts.put(Part.ACTORS, new ActorBackup(storage.system().classicSystem()));
     }
-    jdbcServer(setup.config(), isWorker, setup.raw())
+    jdbcServer(setup.config(), isWorker)
         .ifPresent(server -> parts.put(Part.JDBC_ACTORS, new JdbcActorBackup(server)));
     return parts;
   }
 
   /** Returns the server of the JDBC journal, if the node has one. */
-  static Optional<DatabaseAddress> jdbcServer(NodeConfig node, boolean isWorker, Config raw) {
+  static Optional<DatabaseAddress> jdbcServer(NodeConfig node, boolean isWorker) {
     if (isWorker) {
       return Optional.of(RegionDatabases.first(node));
     }
-    NetworkConfig network = NetworkConfig.from(raw);
+    NetworkConfig network = node.network();
     return network.usesJdbcJournal()
         ? Optional.of(StorageWiring.actorsServer(node, network))
         : Optional.empty();

@@ -2,7 +2,6 @@ package dev.converge.node.features;
 
 import dev.converge.node.access.UserGroups;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.internal.TimerSettings;
 import dev.converge.node.http.entity.EntityApi;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.AccessRules.Parent;
@@ -60,14 +59,14 @@ record EdgeWiring(UserGroups groups, Optional<DeviceServices> edge) {
           new Cascades(
               groups,
               types.hosted(),
-              NodeStorage.offlineHorizon(setup.raw()),
+              NodeStorage.offlineHorizon(setup.config().settings()),
               setup.wallMillis(),
               lifetime.ended());
       lifetime.add("cascades", cascades::close);
       cascades.start(
           partitions,
           region.map(TimerPlacement::inRegion).orElse(TimerPlacement.LOCAL),
-          TimerSettings.from(setup.raw()));
+          setup.config().timers());
     }
     if (rules.types().stream().anyMatch(type -> rules.ancestorTypes(type).contains(type))) {
       Cycles cycles =
@@ -77,7 +76,7 @@ record EdgeWiring(UserGroups groups, Optional<DeviceServices> edge) {
               region.map(TimerPlacement::inRegion).orElse(TimerPlacement.LOCAL),
               lifetime.ended());
       lifetime.add("cycles", cycles::close);
-      cycles.start(partitions, TimerSettings.from(setup.raw()));
+      cycles.start(partitions, setup.config().timers());
     }
     if (!config.edge().enabled()) {
       return new EdgeWiring(groups, Optional.empty());

@@ -6,8 +6,6 @@ import dev.converge.entity.internal.EntityLifetime;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.internal.RuleSettings;
-import dev.converge.node.config.internal.TimerSettings;
-import dev.converge.node.config.internal.WebhookSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.files.FileService;
 import dev.converge.node.http.server.HttpApi;
@@ -123,7 +121,7 @@ public final class FeatureWiring implements NodeFeatures {
     }
     NodeConfig config = setup.config();
     try {
-      RuleSettings settings = RuleSettings.from(setup.raw(), config);
+      RuleSettings settings = config.rules();
       if (!settings.access().isEmpty()) {
         BooleanSupplier isLagging =
             settings
@@ -152,9 +150,10 @@ public final class FeatureWiring implements NodeFeatures {
       List<HostedType<?, ?, ?>> hosted,
       Map<String, EntityLifetime<?, ?>> lifetimes) {
     timers = new TimerIndexes(all);
-    stages = TimerIndexes.ofLifetimes(all, lifetimes, NodeStorage.offlineHorizon(setup.raw()));
-    webhooks =
-        WebhookSettings.from(setup.raw()).stream().map(it -> new Webhook(it, hosted)).toList();
+    stages =
+        TimerIndexes.ofLifetimes(
+            all, lifetimes, NodeStorage.offlineHorizon(setup.config().settings()));
+    webhooks = setup.config().webhooks().stream().map(it -> new Webhook(it, hosted)).toList();
     return Stream.concat(timers.definitions().stream(), stages.definitions().stream()).toList();
   }
 
@@ -187,7 +186,7 @@ public final class FeatureWiring implements NodeFeatures {
             due,
             indexes,
             partitions.region().map(TimerPlacement::inRegion).orElse(TimerPlacement.LOCAL),
-            TimerSettings.from(setup.raw()),
+            setup.config().timers(),
             counts,
             setup.wallMillis(),
             lifetime.ended());

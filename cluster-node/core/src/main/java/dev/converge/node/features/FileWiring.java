@@ -1,7 +1,6 @@
 package dev.converge.node.features;
 
 import dev.converge.node.cluster.internal.NodeMembership;
-import dev.converge.node.config.internal.FileSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.files.FilePlacement;
 import dev.converge.node.files.FileService;
@@ -53,7 +52,7 @@ final class FileWiring {
     Optional<Region> region = partitions.region();
     Optional<FileService> files =
         FileService.start(
-            FileSettings.from(setup.raw()),
+            setup.config().files(),
             region.map(it -> FilePlacement.inRegion(it, partitions)).orElse(FilePlacement.LOCAL),
             setup.config().dataDir(),
             setup.config().name(),

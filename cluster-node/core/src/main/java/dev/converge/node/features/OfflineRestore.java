@@ -1,7 +1,5 @@
 package dev.converge.node.features;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.backup.BackupRestorer;
 import dev.converge.node.backup.Part;
@@ -103,20 +101,18 @@ public final class OfflineRestore {
       BackupContents backup,
       @Nullable Instant until)
       throws StartupException, IOException {
-    return run(node, region, ConfigFactory.empty(), layout, file, backup, until, false, LOG::warn);
+    return run(node, region, layout, file, backup, until, false, LOG::warn);
   }
 
   /**
    * Works likewise, and also finds the JDBC journal of a plain node's persistent actors.
    *
-   * @param raw the configuration that {@code node} is from
    * @param dropsActors whether to go on if the node has no journal for the JDBC actors
    * @param notices receives a warning for data that is not restored
    */
   public static BackupRestorer.Report run(
       NodeConfig node,
       Optional<RegionSettings> region,
-      Config raw,
       PartitionLayout layout,
       Path file,
       BackupContents backup,
@@ -124,7 +120,7 @@ public final class OfflineRestore {
       boolean dropsActors,
       Consumer<String> notices)
       throws StartupException, IOException {
-    Optional<DatabaseAddress> server = ActorParts.jdbcServer(node, region.isPresent(), raw);
+    Optional<DatabaseAddress> server = ActorParts.jdbcServer(node, region.isPresent());
     BackupRestorer restoring = BackupRestorer.prepare(file, backup, until);
     return RestoreTarget.fill(
         node,

@@ -327,7 +327,6 @@ public final class ClusterTestKit implements AutoCloseable {
       LoadedConfig loaded = ConfigLoader.load(ConfigFactory.parseMap(own).withFallback(settings));
       NodeBuilder builder =
           ConvergeNode.builder(group.place(index, loaded.node().toBuilder()).build())
-              .settings(loaded.raw())
               .settings(NodeSettings.ISOLATED);
       setup.forEach(action -> action.accept(builder, index + 1));
       return builder;

@@ -305,7 +305,7 @@ public final class ConfigLoader {
     boolean faultsEnabled = faults.flag("enabled");
     faults.finish();
     Map<String, DocumentTypeConfig> documents = documents(converge.section("documents"));
-    // Only validated here: the node reads them from its raw settings.
+    // Only validated here: NodeConfig reads them from its settings.
     IndexSettings.read(converge.section("indexes"), documents);
     LifetimeSettings.read(converge.section("lifetimes"), documents);
     boolean hasRules = AccessSettings.check(converge.section("access"), documents);
@@ -360,11 +360,12 @@ public final class ConfigLoader {
             .edge(edge)
             .access(whoMayWhat)
             .drainTime(drainTime)
-            .tracing(tracing);
+            .tracing(tracing)
+            .settings(raw);
     tls.ifPresent(config::tls);
     NodeConfig built = region.isPresent() ? region.get().applyTo(config.build()) : config.build();
     PartitionSettings.conflict(layout, built).ifPresent(what -> partitions.problem("count", what));
-    return new LoadedConfig(built, stopTimeout.plus(drainTime), raw);
+    return new LoadedConfig(built, stopTimeout.plus(drainTime));
   }
 
   private static String name(Section section) {

@@ -9,13 +9,13 @@ import java.time.Duration;
  * @param node the node's settings
  * @param stopTimeout the time allowed for a graceful shutdown, including the drain time, before the
  *     process is forced to exit
- * @param raw the entire resolved configuration, including system property overrides and the {@code
- *     converge} defaults; it should take precedence over Pekko's settings
  */
-public record LoadedConfig(NodeConfig node, Duration stopTimeout, Config raw) {
-  /** Omits {@code raw}, which contains secrets. */
-  @Override
-  public String toString() {
-    return node.toString();
+public record LoadedConfig(NodeConfig node, Duration stopTimeout) {
+  /**
+   * Returns the entire resolved configuration, including system property overrides and the {@code
+   * converge} defaults.
+   */
+  public Config raw() {
+    return node.settings();
   }
 }

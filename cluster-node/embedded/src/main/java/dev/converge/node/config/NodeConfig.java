@@ -1,6 +1,19 @@
 package dev.converge.node.config;
 
+import com.typesafe.config.Config;
+import dev.converge.crdt.internal.InternalApi;
+import dev.converge.node.config.internal.FileSettings;
 import dev.converge.node.config.internal.HttpAccess;
+import dev.converge.node.config.internal.IndexSettings;
+import dev.converge.node.config.internal.LifetimeSettings;
+import dev.converge.node.config.internal.NetworkConfig;
+import dev.converge.node.config.internal.PartitionSettings;
+import dev.converge.node.config.internal.RegionSettings;
+import dev.converge.node.config.internal.RuleSettings;
+import dev.converge.node.config.internal.TimeFactor;
+import dev.converge.node.config.internal.TimerSettings;
+import dev.converge.node.config.internal.WebhookSettings;
+import dev.converge.replica.partition.PartitionLayout;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,6 +45,8 @@ import java.util.Set;
  * @param access the authentication and authorization settings
  * @param tracing the content of trace spans
  * @param drainTime how long a stopping node keeps serving while it fails its readiness check
+ * @param settings the keys of the other sections, and Pekko's; not part of the API. A section is
+ *     validated when a file is loaded, and again when it is read
  */
 public record NodeConfig(
     String name,
@@ -46,16 +61,18 @@ public record NodeConfig(
     DatabaseConfig database,
     boolean isStoreDurable,
     List<Expiry> storeExpiry,
-    HttpAccess httpAccess,
+    @InternalApi HttpAccess httpAccess,
     int maxValueBytes,
     EdgeConfig edge,
     Optional<TlsConfig> tls,
     AccessConfig access,
     TracingConfig tracing,
-    Duration drainTime) {
+    Duration drainTime,
+    @InternalApi Config settings) {
   /** The default of {@code maxValueBytes}: 32 MiB. */
   public static final int MAX_VALUE_BYTES = 32 << 20;
 
+  @InternalApi
   public NodeConfig {
     storeExpiry = List.copyOf(storeExpiry);
     peers = List.copyOf(peers);
@@ -76,6 +93,92 @@ public record NodeConfig(
   /** Returns a builder that starts from this configuration. */
   public NodeConfigBuilder toBuilder() {
     return new NodeConfigBuilder(this);
+  }
+
+  /** Returns a copy with other {@link #settings}. */
+  @InternalApi
+  public NodeConfig withSettings(Config other) {
+    return toBuilder().settings(other).build();
+  }
+
+  /** Returns the region of a worker; empty for any other node. */
+  @InternalApi
+  public Optional<RegionSettings> region() {
+    return RegionSettings.from(this);
+  }
+
+  /** Returns {@code converge.partitions}. */
+  @InternalApi
+  public PartitionLayout layout() {
+    return PartitionSettings.from(this);
+  }
+
+  /** Returns {@code converge.link} and {@code converge.actors}. */
+  @InternalApi
+  public NetworkConfig network() {
+    return NetworkConfig.from(settings);
+  }
+
+  /** Returns {@code converge.access}, and what its rules depend on. */
+  @InternalApi
+  public RuleSettings rules() throws InvalidConfigException {
+    return RuleSettings.from(this);
+  }
+
+  /** Returns {@code converge.indexes}. */
+  @InternalApi
+  public Map<String, Map<String, List<String>>> indexes() {
+    return IndexSettings.from(this);
+  }
+
+  /** Returns {@code converge.lifetimes}. */
+  @InternalApi
+  public Map<String, LifetimeSettings> lifetimes() {
+    return LifetimeSettings.from(this);
+  }
+
+  /** Returns {@code converge.timers}. */
+  @InternalApi
+  public TimerSettings timers() {
+    return TimerSettings.from(settings);
+  }
+
+  /** Returns {@code converge.webhooks}. */
+  @InternalApi
+  public List<WebhookSettings> webhooks() {
+    return WebhookSettings.from(settings);
+  }
+
+  /** Returns {@code converge.files}. */
+  @InternalApi
+  public FileSettings files() {
+    return FileSettings.from(settings);
+  }
+
+  /** Returns the factors by which a test shortens timeouts. */
+  @InternalApi
+  public TimeFactor timeFactor() {
+    return TimeFactor.from(settings);
+  }
+
+  /** Shows the addresses and the main sections, but not {@link #settings}, which has secrets. */
+  @Override
+  public String toString() {
+    return "NodeConfig"
+        + List.of(
+            name,
+            dataDir,
+            http,
+            remote,
+            peers,
+            documents,
+            entities,
+            database,
+            httpAccess,
+            edge,
+            tls,
+            access,
+            tracing);
   }
 
   /**

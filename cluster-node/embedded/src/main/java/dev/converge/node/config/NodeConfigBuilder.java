@@ -1,5 +1,7 @@
 package dev.converge.node.config;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.internal.InternalApi;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
@@ -35,6 +37,7 @@ public final class NodeConfigBuilder {
   private AccessConfig access = AccessConfig.DEFAULT;
   private TracingConfig tracing = TracingConfig.DEFAULT;
   private Duration drainTime = Duration.ZERO;
+  private Config settings = ConfigFactory.empty();
 
   NodeConfigBuilder(String name) {
     if (!ReplicaId.isValidName(name)) {
@@ -65,6 +68,7 @@ public final class NodeConfigBuilder {
     this.access = from.access();
     this.tracing = from.tracing();
     this.drainTime = from.drainTime();
+    this.settings = from.settings();
   }
 
   @InternalApi
@@ -150,6 +154,7 @@ public final class NodeConfigBuilder {
   }
 
   /** Sets the allowed origins, host names and limits of the HTTP API. */
+  @InternalApi
   public NodeConfigBuilder httpAccess(HttpAccess who) {
     this.httpAccess = who;
     return this;
@@ -194,6 +199,11 @@ public final class NodeConfigBuilder {
     return this;
   }
 
+  NodeConfigBuilder settings(Config all) {
+    this.settings = all;
+    return this;
+  }
+
   /** Builds the configuration, which {@code ConvergeNode.start} validates. */
   public NodeConfig build() {
     return new NodeConfig(
@@ -215,7 +225,8 @@ public final class NodeConfigBuilder {
         tls.map(files -> files.knowing(hosts())),
         access,
         tracing,
-        drainTime);
+        drainTime,
+        settings);
   }
 
   private List<String> hosts() {

@@ -5,7 +5,6 @@ import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.internal.RetirementSettings;
-import dev.converge.node.config.internal.TimeFactor;
 import dev.converge.node.store.internal.StoreDatabase;
 import dev.converge.node.store.internal.StoreExpiry;
 import dev.converge.pekko.Entities;
@@ -203,11 +202,12 @@ public final class NodeStorage {
         : ReplicasSettings.DEFAULT.floorLag();
   }
 
-  public static Replication.Settings settings(NodeConfig config, Config raw) {
+  public static Replication.Settings settings(NodeConfig config) {
+    Config raw = config.settings();
     return new Replication.Settings(
         LinkSettings.DEFAULT,
         ReplicasSettings.DEFAULT
-            .withGrace(TimeFactor.from(raw).timeout(ReplicasSettings.DEFAULT.grace()))
+            .withGrace(config.timeFactor().timeout(ReplicasSettings.DEFAULT.grace()))
             .withOfflineHorizon(offlineHorizon(raw))
             .retiringAfter(RetirementSettings.retireAfter(raw))
             .suspendingAfter(RetirementSettings.suspendAfter(raw))

@@ -1,6 +1,5 @@
 package dev.converge.node.types;
 
-import com.typesafe.config.Config;
 import dev.converge.entity.internal.EntityLifetime;
 import dev.converge.entity.internal.builtin.BuiltInLifetimes;
 import dev.converge.entity.internal.builtin.DocumentType;
@@ -27,12 +26,11 @@ public final class Lifetimes {
    * @throws IllegalArgumentException if a type cannot have its lifetime
    */
   public static Map<String, EntityLifetime<?, ?>> of(
-      Config raw,
       NodeConfig node,
       List<EntityType<?, ?, ?>> all,
       List<HostedType<?, ?, ?>> hosted,
       Consumer<String> warnings) {
-    Map<String, LifetimeSettings> configured = new TreeMap<>(LifetimeSettings.from(raw, node));
+    Map<String, LifetimeSettings> configured = new TreeMap<>(node.lifetimes());
     Map<String, EntityLifetime<?, ?>> lifetimes = new TreeMap<>();
     for (EntityType<?, ?, ?> type : all) {
       LifetimeSettings settings = configured.remove(type.name());
@@ -47,7 +45,7 @@ public final class Lifetimes {
       }
       requireCompactable(type);
       if (lifetime.removesEntities()) {
-        requireNoHeirs(type.name(), lifetime.expiry() != null, raw, node);
+        requireNoHeirs(type.name(), lifetime.expiry() != null, node);
       }
       lifetimes.put(type.name(), lifetime);
     }
@@ -89,10 +87,10 @@ public final class Lifetimes {
    * A write to an heir does not keep an entity alive, and the deletion of children needs its
    * parent.
    */
-  private static void requireNoHeirs(String type, boolean expires, Config raw, NodeConfig node) {
+  private static void requireNoHeirs(String type, boolean expires, NodeConfig node) {
     AccessSettings access;
     try {
-      access = AccessSettings.from(raw, node);
+      access = AccessSettings.from(node);
     } catch (InvalidConfigException e) {
       return; // the compilation of the rules reports it if the node needs them
     }

@@ -92,7 +92,7 @@ public final class ActorSettings {
    * Returns the settings of the Pekko cluster for plugins; empty if it would listen on loopback,
    * where peers on other hosts cannot reach it.
    */
-  static Optional<Config> ofPlugins(NodeConfig config, NetworkConfig network, Config raw) {
+  static Optional<Config> ofPlugins(NodeConfig config, NetworkConfig network) {
     Endpoint remote = config.remote();
     String host = network.actorsHost();
     if (host.isEmpty()) {
@@ -105,23 +105,23 @@ public final class ActorSettings {
       }
       host = isProtected ? remote.host() : "127.0.0.1";
     }
-    return Optional.of(ofCluster(config, network, raw, host));
+    return Optional.of(ofCluster(config, network, host));
   }
 
   /**
    * Returns the settings of a worker's Pekko cluster. Workers trust each other's calls, so without
    * TLS it listens on loopback only.
    */
-  static Config ofWorker(NodeConfig config, NetworkConfig network, Config raw) {
+  static Config ofWorker(NodeConfig config, NetworkConfig network) {
     String host = network.actorsHost();
     if (config.tls().isPresent()) {
-      return ofCluster(config, network, raw, host.isEmpty() ? config.remote().host() : host)
-          .withFallback(handover(raw));
+      return ofCluster(config, network, host.isEmpty() ? config.remote().host() : host)
+          .withFallback(handover(config.settings()));
     }
     String loopback = host.isEmpty() ? "127.0.0.1" : host;
-    return ofCluster(config, network, raw, loopback)
+    return ofCluster(config, network, loopback)
         .withValue("pekko.remote.artery.bind.hostname", ConfigValueFactory.fromAnyRef(loopback))
-        .withFallback(handover(raw));
+        .withFallback(handover(config.settings()));
   }
 
   /** Gives the handover of partitions whatever the stop timeout has beyond its default. */
@@ -137,17 +137,16 @@ public final class ActorSettings {
         Map.of("converge-region-handover", millis + "ms", phase, (millis + 5_000) + "ms"));
   }
 
-  private static Config ofCluster(
-      NodeConfig config, NetworkConfig network, Config raw, String host) {
+  private static Config ofCluster(NodeConfig config, NetworkConfig network, String host) {
     Endpoint remote = config.remote();
     String bindHost =
         config.tls().isPresent() && host.equals(remote.host())
-            ? LinkAddresses.bindHost(config, raw)
+            ? LinkAddresses.bindHost(config)
             : host;
     List<Integer> taken = List.of(config.http().port(), remote.port());
     int port = taken.contains(network.actorsPort()) ? 0 : network.actorsPort();
     // The node's pekko.remote settings describe the link's port.
-    Config shared = raw.withOnlyPath("pekko").withoutPath("pekko.remote");
+    Config shared = config.settings().withOnlyPath("pekko").withoutPath("pekko.remote");
     return ConfigFactory.parseMap(
             Map.of(
                 "pekko.remote.artery.canonical.hostname", host,

@@ -31,7 +31,7 @@ record LeaseWiring(
   static LeaseWiring start(NodeSetup setup, PartitionLayout layout, Lifetime lifetime)
       throws StartupException {
     RegionSettings settings = setup.region().orElseThrow();
-    TimeFactor time = TimeFactor.from(setup.raw());
+    TimeFactor time = setup.config().timeFactor();
     if (!Files.isDirectory(settings.sharedDir()) || !Files.isWritable(settings.sharedDir())) {
       // Creating it would hide a volume that is not mounted.
       throw new StartupException(

@@ -5,8 +5,6 @@ import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.internal.AccessSettings;
-import dev.converge.node.config.internal.FileSettings;
-import dev.converge.node.config.internal.WebhookSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.index.internal.IndexDefinition;
 import dev.converge.node.lifecycle.StartupException;
@@ -37,14 +35,14 @@ record NoFeatures(NodeSetup setup) implements NodeFeatures {
   public void check() throws StartupException {
     NodeConfig config = setup.config();
     refuse(!setup.servedTypes().isEmpty(), "NodeBuilder.serve");
-    refuse(!WebhookSettings.from(setup.raw()).isEmpty(), "converge.webhooks");
+    refuse(!setup.config().webhooks().isEmpty(), "converge.webhooks");
     refuse(config.edge().enabled() && !config.edge().equals(EdgeConfig.DEFAULT), "converge.edge");
     refuse(
         config.access().tokensFile().isPresent() || config.access().jwt().isPresent(),
         "authentication");
-    refuse(FileSettings.from(setup.raw()).isEnabled(), "converge.files");
+    refuse(setup.config().files().isEnabled(), "converge.files");
     try {
-      refuse(!AccessSettings.from(setup.raw(), config).isEmpty(), "an access rule or a schema");
+      refuse(!AccessSettings.from(config).isEmpty(), "an access rule or a schema");
     } catch (InvalidConfigException e) {
       throw new StartupException(setup.name() + " cannot start: " + e.getMessage(), e);
     }

@@ -1,6 +1,5 @@
 package dev.converge.node.wiring;
 
-import com.typesafe.config.Config;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.internal.RegionSettings;
 import dev.converge.node.entity.HostedType;
@@ -18,7 +17,6 @@ import java.util.function.LongSupplier;
 /**
  * Everything that a node is started with.
  *
- * @param raw settings that override the node's own
  * @param ownTypes the program's entity types that only Java callers can use
  * @param servedTypes those that HTTP clients and devices may use too
  * @param hasHttp whether the node serves HTTP and devices
@@ -28,7 +26,6 @@ import java.util.function.LongSupplier;
  */
 public record NodeSetup(
     NodeConfig config,
-    Config raw,
     List<EntityType<?, ?, ?>> ownTypes,
     List<HostedType<?, ?, ?>> servedTypes,
     LongSupplier wallMillis,
@@ -70,14 +67,6 @@ public record NodeSetup(
   /** Returns a copy that serves neither HTTP nor devices. */
   NodeSetup withoutHttp() {
     return new NodeSetup(
-        config,
-        raw,
-        ownTypes,
-        servedTypes,
-        wallMillis,
-        false,
-        runsActorPlugins,
-        region,
-        isPrepared);
+        config, ownTypes, servedTypes, wallMillis, false, runsActorPlugins, region, isPrepared);
   }
 }

@@ -1,13 +1,10 @@
 package dev.converge.node.wiring;
 
-import com.typesafe.config.Config;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cluster.internal.Exposure;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.internal.NetworkConfig;
-import dev.converge.node.config.internal.PartitionSettings;
 import dev.converge.node.config.internal.RetirementSettings;
-import dev.converge.node.config.internal.TimeFactor;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.lifecycle.internal.DataFolderLock;
 import dev.converge.node.lifecycle.internal.OptionalLibrary;
@@ -43,20 +40,22 @@ public record NodeWiring(
     NodeFeatures features = NodeFeatures.load(wanted, lifetime);
     NodeSetup setup = features.setup();
     NodeConfig config = setup.config();
-    Config raw = setup.raw();
-    OptionalLibrary.requireFor(config, raw);
-    NetworkConfig network = NetworkConfig.from(raw);
-    PartitionLayout layout = PartitionSettings.from(raw, config);
-    List<String> exposed = Exposure.problems(config, raw, setup.hasHttp());
+    OptionalLibrary.requireFor(config);
+    NetworkConfig network = config.network();
+    PartitionLayout layout = config.layout();
+    List<String> exposed = Exposure.problems(config, setup.hasHttp());
     if (!exposed.isEmpty()) {
       throw new StartupException(
           setup.name() + " cannot start: " + String.join(". Also, ", exposed));
     }
     features.check();
-    RetirementSettings.check(raw); // an invalid value must stop the node, not one partition
+    // An invalid value must stop the node, not one partition.
+    RetirementSettings.check(config.settings());
     DataFolderLock lock = DataFolderLock.acquire(config.dataDir());
     lifetime.add("data directory lock", lock::close);
-    config.tls().ifPresent(tls -> NodeTls.of(tls).configure(!config.peers().isEmpty(), raw));
+    config
+        .tls()
+        .ifPresent(tls -> NodeTls.of(tls).configure(!config.peers().isEmpty(), config.settings()));
     Telemetry telemetry = Telemetry.of(config.name());
     lifetime.add("traces", telemetry::close);
 
@@ -84,7 +83,7 @@ public record NodeWiring(
             replication.connections(),
             services.cluster(),
             features,
-            TimeFactor.from(raw),
+            config.timeFactor(),
             Scheduler.on(storage.executor()));
     return new NodeWiring(
         setup,

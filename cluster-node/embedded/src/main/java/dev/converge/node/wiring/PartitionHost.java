@@ -79,7 +79,7 @@ final class PartitionHost implements Partition {
                 .map(peer -> id.replicaName(peer.name()))
                 .collect(Collectors.toSet()),
             clock,
-            NodeStorage.settings(config, node.setup().raw()),
+            NodeStorage.settings(config),
             node.shared());
     parts.add("replication", replication::close);
     if (node.setup().region().isEmpty()) {

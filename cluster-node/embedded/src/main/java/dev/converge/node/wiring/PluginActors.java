@@ -78,7 +78,7 @@ public final class PluginActors {
       return;
     }
     ActorPlugins plugins = ActorPlugins.load(wiring.types().plugins());
-    Optional<Config> own = ActorSettings.ofPlugins(setup.config(), wiring.network(), setup.raw());
+    Optional<Config> own = ActorSettings.ofPlugins(setup.config(), wiring.network());
     if (own.isEmpty()) {
       String cause = "its peers are on other hosts; enable TLS or set converge.actors.host";
       if (plugins.all().isEmpty()) {

@@ -37,7 +37,7 @@ public record ReplicationWiring(PeerConnections connections, NodeClock clock, En
       throws StartupException {
     LocalPartitions partitions = storage.partitions();
     NodeClock clock = new NodeClock(setup.wallMillis());
-    ConnectionSettings link = LinkAddresses.settings(setup.config(), network, setup.raw());
+    ConnectionSettings link = LinkAddresses.settings(setup.config(), network);
     PeerConnections connections =
         LinkWiring.connect(setup, storage.system(), partitions, link, lifetime.parts());
     Optional<Entities> routed = routed(setup, storage, types.all());
@@ -89,7 +89,7 @@ public record ReplicationWiring(PeerConnections connections, NodeClock clock, En
               partitions,
               types,
               setup.config().entities().askTimeout(),
-              WaitingLimit.of(setup.raw()),
+              WaitingLimit.of(setup.config().settings()),
               setup.wallMillis(),
               storage.executor()));
     } catch (IllegalArgumentException e) {

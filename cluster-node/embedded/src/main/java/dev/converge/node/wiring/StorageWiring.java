@@ -126,7 +126,7 @@ public record StorageWiring(
       Lifetime lifetime)
       throws StartupException {
     RegionProvider provider = RegionProvider.load("converge.region");
-    Config remoting = ActorSettings.ofWorker(setup.config(), network, setup.raw());
+    Config remoting = ActorSettings.ofWorker(setup.config(), network);
     LeaseWiring leasing = LeaseWiring.start(setup, layout, lifetime);
     Config journal =
         provider.actorJournal(Servers.named(RegionDatabases.first(setup.config()), setup.name()));
@@ -168,7 +168,7 @@ public record StorageWiring(
     SharedResources shared =
         new SharedResources(
             layout,
-            MemoryBudget.of(setup.raw()),
+            MemoryBudget.of(setup.config().settings()),
             leases,
             setup.wallMillis(),
             () -> new WriteTraces(telemetry, config.name(), config.tracing().showsIds()),
@@ -184,7 +184,8 @@ public record StorageWiring(
         Behaviors.empty(),
         "node",
         BootstrapSetup.create(
-                ActorSettings.ofNode(features.actorSettings(), features.setup().raw(), journal))
+                ActorSettings.ofNode(
+                    features.actorSettings(), features.setup().config().settings(), journal))
             .withClassloader(PekkoManifests.only()));
   }
 

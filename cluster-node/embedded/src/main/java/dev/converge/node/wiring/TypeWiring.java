@@ -5,8 +5,6 @@ import dev.converge.entity.internal.StorableTypes;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.internal.AccessSettings;
-import dev.converge.node.config.internal.IndexSettings;
-import dev.converge.node.config.internal.LifetimeSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.ReadyMadeTypes;
 import dev.converge.node.index.internal.IndexDefinition;
@@ -67,7 +65,7 @@ public record TypeWiring(
                     ReadyMadeTypes.yielding(
                         ReadyMadeTypes.with(config.documents(), plugins), custom),
                     nestedTypes(setup),
-                    LifetimeSettings.from(setup.raw(), config)));
+                    config.lifetimes()));
     served.addAll(setup.servedTypes());
     Stream.concat(setup.ownTypes().stream(), served.stream().map(HostedType::type))
         .forEach(type -> {
@@ -84,13 +82,11 @@ public record TypeWiring(
     hosted.forEach(type -> all.add(type.type()));
     all.addAll(features.internalTypes());
     List<IndexDefinition> indexes =
-        new ArrayList<>(
-            IndexDefinition.declared(IndexSettings.from(setup.raw(), config), all, hosted));
+        new ArrayList<>(IndexDefinition.declared(config.indexes(), all, hosted));
     if (indexes.stream().anyMatch(IndexDefinition::isText)) {
       OptionalLibrary.LUCENE.require("a text index");
     }
-    Map<String, EntityLifetime<?, ?>> lifetimes =
-        Lifetimes.of(setup.raw(), config, all, hosted, LOG::warn);
+    Map<String, EntityLifetime<?, ?>> lifetimes = Lifetimes.of(config, all, hosted, LOG::warn);
     storage.shared().entities().useLifetimes(lifetimes);
     indexes.addAll(features.declare(all, hosted, lifetimes));
     return new TypeWiring(plugins, List.copyOf(all), List.copyOf(hosted), List.copyOf(indexes));
@@ -99,7 +95,7 @@ public record TypeWiring(
   /** Tells the types whose entities can be below others of the same type. */
   private static Predicate<String> nestedTypes(NodeSetup setup) {
     try {
-      AccessSettings access = AccessSettings.from(setup.raw(), setup.config());
+      AccessSettings access = AccessSettings.from(setup.config());
       return type -> access.ancestorsOf(type).contains(type);
     } catch (InvalidConfigException e) {
       return _ -> false; // startRules reports it if the node needs the rules

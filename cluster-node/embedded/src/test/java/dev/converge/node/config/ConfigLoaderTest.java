@@ -36,7 +36,7 @@ class ConfigLoaderTest {
   void aNameIsEnoughAndTheRestHasDefaults() throws Exception {
     LoadedConfig loaded = load("converge.node.name = node-1");
 
-    assertThat(loaded.node())
+    assertThat(loaded.node().withSettings(ConfigFactory.empty()))
         .isEqualTo(
             NodeConfig.builder("node-1")
                 .dataDir(Path.of("data", "node-1"))
@@ -47,7 +47,8 @@ class ConfigLoaderTest {
                 .faultsEnabled(false)
                 .documents(Map.of())
                 .build());
-    assertThat(loaded.node()).isEqualTo(NodeConfig.builder("node-1").build());
+    assertThat(loaded.node().withSettings(ConfigFactory.empty()))
+        .isEqualTo(NodeConfig.builder("node-1").build());
     assertThat(loaded.stopTimeout()).isEqualTo(Duration.ofSeconds(15));
   }
 
@@ -93,7 +94,7 @@ class ConfigLoaderTest {
             }
             """);
 
-    assertThat(loaded.node())
+    assertThat(loaded.node().withSettings(ConfigFactory.empty()))
         .isEqualTo(
             NodeConfig.builder("b")
                 .dataDir(Path.of("/var/lib/converge"))
@@ -603,5 +604,20 @@ class ConfigLoaderTest {
 
   private String at(int line) {
     return "  " + folder.resolve("node.conf") + ":" + line + ": ";
+  }
+
+  @Test
+  void aLoadedNodeKeepsEverySectionThroughItsBuilderAndShowsNoSecret() throws Exception {
+    NodeConfig node =
+        load(
+                "converge { node.name = a, files.enabled = on, partitions.count = 4, link.secret = sixteen-characters }")
+            .node()
+            .toBuilder()
+            .ports(1, 2)
+            .build();
+
+    assertThat(node.files().isEnabled()).isTrue();
+    assertThat(node.layout().count()).isEqualTo(4);
+    assertThat(node.toString()).doesNotContain("sixteen-characters");
   }
 }

@@ -21,7 +21,7 @@ class ExposureTest {
                 "peers = [{ name = b, remote { host = 127.0.0.1, port = 1 }, http { host = 127.0.0.1, port = 2 } }]");
     LoadedConfig config =
         ConfigLoader.load(ConfigFactory.parseString("converge { node.name = a, " + text + " }"));
-    return Exposure.problems(config.node(), config.raw(), true);
+    return Exposure.problems(config.node(), true);
   }
 
   @ParameterizedTest

@@ -108,7 +108,7 @@ final class BrokerCluster implements AutoCloseable {
                 folder.resolve("node.conf"),
                 settings.replace("INDEX", "" + index).replace("DIR", folder.toString())));
     assertThat(config.node().edge().toString()).doesNotContain("secret");
-    nodes[index] = ConvergeNode.start(config.node(), config.raw());
+    nodes[index] = ConvergeNode.start(config.node());
   }
 
   void stopNode(int index) {

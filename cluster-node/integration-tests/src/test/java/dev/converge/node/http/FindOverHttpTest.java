@@ -85,7 +85,7 @@ class FindOverHttpTest {
             """
                 .replace("DIR", folder.toString());
     LoadedConfig config = ConfigLoader.load(Files.writeString(folder.resolve("a.conf"), settings));
-    node = ConvergeNode.start(config.node(), config.raw());
+    node = ConvergeNode.start(config.node());
     operator = client(self, "ops");
     narrow = client(self, "eu");
     orders = operator.entities("order");

@@ -59,7 +59,7 @@ class PublicCertificateTest {
     for (int i = 0; i < 2; i++) {
       authority.issueNode("node-" + i, List.of("127.0.0.1"));
       LoadedConfig config = config(i, "node-" + i);
-      NODES.add(ConvergeNode.start(config.node(), config.raw()));
+      NODES.add(ConvergeNode.start(config.node()));
     }
   }
 
@@ -171,7 +171,7 @@ class PublicCertificateTest {
     log.start();
     logger.addAppender(log);
     try {
-      ConvergeNode.start(config.node(), config.raw()).stop();
+      ConvergeNode.start(config.node()).stop();
     } finally {
       logger.detachAppender(log);
     }

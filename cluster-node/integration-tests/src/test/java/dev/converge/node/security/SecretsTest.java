@@ -98,7 +98,7 @@ class SecretsTest {
               "converge.database { kind = postgresql, user = a, password = " + MARK,
               "  url = \"jdbc:postgresql://" + server + "/x?ssl=false&password=" + MARK + "\" }");
       assertThat(config.toString()).doesNotContain(MARK).contains("127.0.0.1");
-      assertThatThrownBy(() -> ConvergeNode.start(config.node(), config.raw()))
+      assertThatThrownBy(() -> ConvergeNode.start(config.node()))
           .isInstanceOf(StartupException.class)
           .hasMessageContaining(server)
           .satisfies(error -> assertThat(told(error)).doesNotContain(MARK));

@@ -119,7 +119,7 @@ public final class SecuredCluster implements AutoCloseable {
 
   private static ConvergeNode start(LoadedConfig config) {
     try {
-      return ConvergeNode.start(config.node(), config.raw());
+      return ConvergeNode.start(config.node());
     } catch (StartupException e) {
       throw new IllegalStateException(e);
     }

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.internal.RegionSettings;
 import dev.converge.node.region.LeaseTable;
 import dev.converge.node.region.TestPostgres;
 import dev.converge.node.region.TestRegion;
@@ -57,7 +56,7 @@ class PartitionMoveTest {
     node = loaded.node();
     layout = region.layout();
     move = new PartitionMove(node, region.databases(), 0, Duration.ZERO);
-    RegionDatabases.require(node, RegionSettings.from(loaded.raw(), node).orElseThrow(), layout);
+    RegionDatabases.require(node, node.region().orElseThrow(), layout);
     try (OfflineJournals journals = open();
         StoreDatabase store = StoreDatabase.at(server().ofPartition(layout.id(0)))) {
       put(journals.databases().get(0), "before");

@@ -40,7 +40,7 @@ class RegionDatabasesTest {
 
   private static NodeConfig require(LoadedConfig loaded, PartitionLayout layout)
       throws StartupException {
-    RegionSettings settings = RegionSettings.from(loaded.raw(), loaded.node()).orElseThrow();
+    RegionSettings settings = loaded.node().region().orElseThrow();
     RegionDatabases.require(loaded.node(), settings, layout);
     return loaded.node();
   }

@@ -19,7 +19,6 @@ import dev.converge.node.backup.BackupContents;
 import dev.converge.node.cli.local.LocalBroker;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
-import dev.converge.node.config.internal.RegionSettings;
 import dev.converge.node.features.OfflineRestore;
 import dev.converge.node.json.Json;
 import dev.converge.node.region.TestRegion;
@@ -118,7 +117,7 @@ class DevicesAcrossRegionsTest {
       LoadedConfig config = ConfigLoader.load(eu.workers.configFile(1));
       OfflineRestore.run(
           config.node(),
-          RegionSettings.from(config.raw(), config.node()),
+          config.node().region(),
           eu.workers.layout(),
           backup,
           BackupContents.check(backup),

@@ -41,7 +41,7 @@ class SyncAfterRulesChangeTest {
                 .formatted(issuer.url());
     LoadedConfig config =
         ConfigLoader.load(Files.writeString(folder.resolve("node.conf"), settings + rules));
-    return ConvergeNode.start(config.node(), config.raw());
+    return ConvergeNode.start(config.node());
   }
 
   private HttpResponse<String> post(String token, String body, String... headers) throws Exception {

@@ -115,8 +115,8 @@ class TemporaryNodesTest {
     Map<String, ConvergeNode> nodes = new ConcurrentHashMap<>();
     try (TrainingCluster cluster =
         TrainingCluster.start(
-            (config, raw) -> {
-              nodes.put(config.name(), ConvergeNode.start(config, raw));
+            config -> {
+              nodes.put(config.name(), ConvergeNode.start(config));
               return nodes.get(config.name());
             },
             folder.resolve("training"))) {

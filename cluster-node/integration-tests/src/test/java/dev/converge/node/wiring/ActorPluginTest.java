@@ -168,8 +168,7 @@ class ActorPluginTest {
         "converge { node.name = a, actors.port = 25552, " + section + ".port = 25552 }";
     LoadedConfig loaded = ConfigLoader.load(ConfigFactory.parseString(settings));
     Config own =
-        ActorSettings.ofPlugins(loaded.node(), NetworkConfig.from(loaded.raw()), loaded.raw())
-            .orElseThrow();
+        ActorSettings.ofPlugins(loaded.node(), NetworkConfig.from(loaded.raw())).orElseThrow();
     assertThat(own.getInt("pekko.remote.artery.canonical.port")).isZero();
   }
 
@@ -181,7 +180,7 @@ class ActorPluginTest {
             .peers(List.of(new Peer("b", new Endpoint(peerHost, 25552))))
             .build();
     Config raw = ConfigFactory.parseString(settings);
-    return ActorSettings.ofPlugins(config, NetworkConfig.from(raw), raw)
+    return ActorSettings.ofPlugins(config.withSettings(raw), NetworkConfig.from(raw))
         .map(own -> own.getString("pekko.remote.artery.bind.hostname"));
   }
 

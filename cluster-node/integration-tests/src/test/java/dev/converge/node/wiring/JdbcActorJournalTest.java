@@ -98,7 +98,6 @@ class JdbcActorJournalTest {
     OfflineRestore.run(
         target.node(),
         Optional.empty(),
-        target.raw(),
         contents.header().layout(),
         backup,
         contents,

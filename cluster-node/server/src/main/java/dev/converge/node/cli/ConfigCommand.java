@@ -1,17 +1,12 @@
 package dev.converge.node.cli;
 
-import com.typesafe.config.Config;
 import dev.converge.node.cluster.internal.Exposure;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.Problem;
-import dev.converge.node.config.internal.IndexSettings;
-import dev.converge.node.config.internal.LifetimeSettings;
 import dev.converge.node.config.internal.NodeSettings;
-import dev.converge.node.config.internal.PartitionSettings;
-import dev.converge.node.config.internal.RegionSettings;
 import dev.converge.node.config.internal.RuleSettings;
 import dev.converge.node.config.internal.WebhookSettings;
 import dev.converge.node.entity.HostedType;
@@ -79,32 +74,27 @@ final class ConfigCommand implements Callable<Integer> {
   public Integer call() throws InvalidConfigException, StartupException {
     List<Problem> warnings = new ArrayList<>();
     LoadedConfig loaded = ConfigLoader.load(file, warnings::add);
-    NodeConfig node = loaded.node();
-    String rules =
-        compile(RuleSettings.from(NodeSettings.complete(loaded.raw()), node), node).hash();
-    List<String> typeWarnings = checkTypes(loaded);
+    NodeConfig node = NodeSettings.complete(loaded.node());
+    String rules = compile(node.rules(), node).hash();
+    List<String> typeWarnings = checkTypes(node);
     PrintWriter out = spec.commandLine().getOut();
     Stream.concat(warnings.stream(), typeWarnings.stream())
         .forEach(warning -> out.println("Warning: " + warning));
-    List<String> exposed = Exposure.problems(node, NodeSettings.complete(loaded.raw()), true);
+    List<String> exposed = Exposure.problems(node, true);
     if (!exposed.isEmpty()) {
       exposed.forEach(it -> out.println("Error: " + node.name() + " cannot start: " + it + "."));
       out.flush();
       return 1;
     }
-    List<Finding> credentials = CredentialCheck.run(node, NodeSettings.complete(loaded.raw()));
+    List<Finding> credentials = CredentialCheck.run(node);
     credentials.forEach(finding -> out.println(label(finding) + finding.text()));
     if (has(credentials, Finding.Kind.ERROR)) {
       out.println(node.name() + " cannot start with these files.");
       out.flush();
       return 1;
     }
-    reportLifetimes(loaded, out);
-    DatabaseCheck check =
-        new DatabaseCheck(
-            node,
-            RegionSettings.from(loaded.raw(), node),
-            PartitionSettings.from(loaded.raw(), node));
+    reportLifetimes(node, out);
+    DatabaseCheck check = new DatabaseCheck(node, node.region(), node.layout());
     List<Finding> findings = isOffline ? List.of() : check.run();
     findings.forEach(finding -> out.println(label(finding) + finding.text()));
     if (findings.stream().anyMatch(Finding::isError)) {
@@ -135,11 +125,11 @@ final class ConfigCommand implements Callable<Integer> {
     return isFit ? 0 : 1;
   }
 
-  private static void reportLifetimes(LoadedConfig loaded, PrintWriter out) {
+  private static void reportLifetimes(NodeConfig node, PrintWriter out) {
     Instant now = Instant.now();
-    Duration retention = loaded.node().entities().retention();
-    Duration horizon = NodeStorage.offlineHorizon(loaded.raw());
-    LifetimeSettings.from(NodeSettings.complete(loaded.raw()), loaded.node())
+    Duration retention = node.entities().retention();
+    Duration horizon = NodeStorage.offlineHorizon(node.settings());
+    node.lifetimes()
         .forEach((type, settings) ->
             settings
                 .consequences(type, now, retention, horizon)
@@ -182,17 +172,14 @@ final class ConfigCommand implements Callable<Integer> {
   /**
    * Checks the webhooks, indexes and lifetimes against the entity types, and returns the warnings.
    */
-  private List<String> checkTypes(LoadedConfig loaded) throws StartupException {
-    List<WebhookSettings> webhooks = WebhookSettings.from(NodeSettings.complete(loaded.raw()));
-    var indexes = IndexSettings.from(NodeSettings.complete(loaded.raw()), loaded.node());
+  private List<String> checkTypes(NodeConfig node) throws StartupException {
+    List<WebhookSettings> webhooks = node.webhooks();
+    var indexes = node.indexes();
     List<String> warnings = new ArrayList<>();
-    Config raw = NodeSettings.complete(loaded.raw());
-    if (webhooks.isEmpty()
-        && indexes.isEmpty()
-        && LifetimeSettings.from(raw, loaded.node()).isEmpty()) {
+    if (webhooks.isEmpty() && indexes.isEmpty() && node.lifetimes().isEmpty()) {
       return warnings;
     }
-    List<HostedType<?, ?, ?>> served = new ArrayList<>(served(loaded.node()));
+    List<HostedType<?, ?, ?>> served = new ArrayList<>(served(node));
     TelemetryService.addType(served, List.of());
     try {
       for (WebhookSettings settings : webhooks) {
@@ -200,7 +187,7 @@ final class ConfigCommand implements Callable<Integer> {
       }
       var types = served.stream().<EntityType<?, ?, ?>>map(HostedType::type).toList();
       var unused = IndexDefinition.declared(indexes, types, served, warnings::add);
-      var unusedLifetimes = Lifetimes.of(raw, loaded.node(), types, served, warnings::add);
+      var unusedLifetimes = Lifetimes.of(node, types, served, warnings::add);
     } catch (IllegalArgumentException e) {
       throw new StartupException(file + ": " + e.getMessage(), e);
     }

@@ -1,6 +1,5 @@
 package dev.converge.node.cli;
 
-import com.typesafe.config.Config;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.TlsConfig;
 import dev.converge.node.security.KeyFiles;
@@ -24,10 +23,10 @@ final class CredentialCheck {
 
   private CredentialCheck() {}
 
-  static List<Finding> run(NodeConfig node, Config raw) {
+  static List<Finding> run(NodeConfig node) {
     CredentialCheck check = new CredentialCheck();
     node.tls().ifPresent(check::tls);
-    node.tls().flatMap(files -> NodeTls.httpFiles(files, raw)).ifPresent(check::tls);
+    node.tls().flatMap(files -> NodeTls.httpFiles(files, node.settings())).ifPresent(check::tls);
     node.access().tokensFile().ifPresent(file -> check.read(file, () -> new TokensFile(file)));
     return List.copyOf(check.findings);
   }

@@ -20,8 +20,7 @@ import picocli.CommandLine.ParameterException;
 public final class Main {
   /** The runner that starts the node of {@code converge node}. */
   private static final NodeRunner NODE =
-      (config, raw) ->
-          WarmUp.start(ConvergeNode.builder(config).settings(raw).withActorPlugins(), config, raw);
+      config -> WarmUp.start(ConvergeNode.builder(config).withActorPlugins(), config);
 
   /** The commands whose arguments and output are users' data. */
   static final List<String> DATA_COMMANDS =

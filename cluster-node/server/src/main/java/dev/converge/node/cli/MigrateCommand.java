@@ -174,7 +174,7 @@ final class MigrateCommand implements Callable<Integer> {
         old.add(new JdbcOldEvents(sources.get(i), OldPayload.reader(), table));
       }
       NodeConfig node = loaded.node();
-      Optional<RegionSettings> region = RegionSettings.from(loaded.raw(), node);
+      Optional<RegionSettings> region = node.region();
       PartitionLayout layout = PartitionSettings.from(loaded.raw());
       if (isReplicated) {
         return OfflineMigration.runReplicated(

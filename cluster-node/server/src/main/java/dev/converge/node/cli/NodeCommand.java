@@ -56,7 +56,7 @@ final class NodeCommand implements Callable<Integer> {
       // Before the start, which may take long: a supervisor can end at any time.
       exitWithSupervisor();
     }
-    RunningNode node = runner.start(loaded.node(), loaded.raw());
+    RunningNode node = runner.start(loaded.node());
     stop.willStop(node);
     IdleMemory.watch(loaded.node().entities().idleTime());
     return awaitEnd(node);

@@ -6,7 +6,6 @@ import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.internal.RegionSettings;
-import dev.converge.node.config.internal.TimeFactor;
 import dev.converge.node.region.LeaseTable;
 import dev.converge.node.storage.PartitionMove;
 import dev.converge.node.storage.Readdressing;
@@ -49,7 +48,7 @@ final class PartitionCommand {
 
     LoadedConfig load() throws InvalidConfigException, CommandFailedException {
       LoadedConfig loaded = ConfigLoader.load(file);
-      if (RegionSettings.from(loaded.raw(), loaded.node()).isEmpty()) {
+      if (loaded.node().region().isEmpty()) {
         throw new CommandFailedException(
             file + " does not set converge.region.name; pass the configuration of a worker.");
       }
@@ -58,7 +57,7 @@ final class PartitionCommand {
   }
 
   private static RegionSettings region(LoadedConfig loaded) {
-    return RegionSettings.from(loaded.raw(), loaded.node()).orElseThrow();
+    return loaded.node().region().orElseThrow();
   }
 
   private static void say(CommandSpec spec, String line) {
@@ -145,7 +144,7 @@ final class PartitionCommand {
         throw new ParameterException(spec.commandLine(), "Pass either --to or --cancel.");
       }
       LoadedConfig loaded = worker.load();
-      Duration lease = TimeFactor.from(loaded.raw()).timeout(LeaseTable.DURATION);
+      Duration lease = loaded.node().timeFactor().timeout(LeaseTable.DURATION);
       PartitionMove move =
           new PartitionMove(loaded.node(), region(loaded).databases(), number, lease);
       try {

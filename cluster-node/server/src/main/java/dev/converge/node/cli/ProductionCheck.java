@@ -26,7 +26,7 @@ final class ProductionCheck {
 
   private static List<Rule> rules(LoadedConfig loaded) {
     NodeConfig node = loaded.node();
-    Optional<RegionSettings> region = RegionSettings.from(loaded.raw(), node);
+    Optional<RegionSettings> region = node.region();
     int replicas = 1 + region.map(it -> it.contacts().size()).orElse(node.peers().size());
     return List.of(
         new Rule(

@@ -12,7 +12,6 @@ import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.internal.PartitionSettings;
-import dev.converge.node.config.internal.RegionSettings;
 import dev.converge.node.features.OfflineRestore;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.storage.RestoreTarget;
@@ -119,15 +118,7 @@ final class RestoreFromCommand implements Callable<Integer> {
       checkPeers(node);
       BackupRestorer.Report report =
           OfflineRestore.run(
-              node,
-              RegionSettings.from(loaded.raw(), node),
-              loaded.raw(),
-              layout,
-              file,
-              backup,
-              moment,
-              dropsActors,
-              this::say);
+              node, node.region(), layout, file, backup, moment, dropsActors, this::say);
       say(
           "Restored: "
               + report.events()

@@ -1,6 +1,5 @@
 package dev.converge.node.cli;
 
-import com.typesafe.config.Config;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.RestartingNode;
@@ -39,9 +38,9 @@ final class WarmUp {
   }
 
   /** Starts a node, which reports that it is ready once the configured warm-up has ended. */
-  static RestartingNode start(NodeBuilder builder, NodeConfig config, Config raw)
-      throws StartupException {
-    Duration limit = raw.hasPath(SETTING) ? raw.getDuration(SETTING) : Duration.ZERO;
+  static RestartingNode start(NodeBuilder builder, NodeConfig config) throws StartupException {
+    Duration limit =
+        config.settings().hasPath(SETTING) ? config.settings().getDuration(SETTING) : Duration.ZERO;
     if (limit.isZero() || config.peers().isEmpty()) {
       return builder.startRestarting();
     }

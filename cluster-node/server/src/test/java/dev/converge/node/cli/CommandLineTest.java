@@ -187,7 +187,7 @@ class CommandLineTest {
     CommandLine line =
         Main.commandLine(
             Main.class,
-            (config, raw) -> {
+            _ -> {
               throw new StartupException("The disk is full.");
             });
     line.setOut(new PrintWriter(out, true));

@@ -108,7 +108,7 @@ class DeployTest {
     CommandLine line =
         Main.commandLine(
             Main.class,
-            (config, raw) -> {
+            _ -> {
               throw new AssertionError("no node is started");
             });
     line.setOut(new PrintWriter(out, true));

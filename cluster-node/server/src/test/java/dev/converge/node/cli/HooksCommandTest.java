@@ -94,7 +94,7 @@ class HooksCommandTest {
     int code =
         Main.commandLine(
                 Main.class,
-                (config, raw) -> {
+                _ -> {
                   throw new AssertionError("these commands start no node");
                 })
             .setOut(new PrintWriter(out))

@@ -54,7 +54,7 @@ class IsolatedBackupTest {
     CommandLine line =
         Main.commandLine(
             IsolatedBackupTest.class,
-            (loaded, raw) -> {
+            _ -> {
               throw new StartupException("no node here");
             });
     StringWriter text = new StringWriter();

@@ -95,7 +95,7 @@ class MigrateCommandTest {
     CommandLine line =
         Main.commandLine(
             MigrateCommandTest.class,
-            (loaded, raw) -> {
+            _ -> {
               throw new StartupException("no node here");
             });
     line.setOut(new PrintWriter(out, true));

@@ -83,7 +83,7 @@ class OperatedRegionTest {
     CommandLine line =
         Main.commandLine(
             Main.class,
-            (config, raw) -> {
+            _ -> {
               throw new AssertionError("no node is started");
             });
     line.setOut(new PrintWriter(out, true));

@@ -82,7 +82,7 @@ class OperatorCommandsTest {
     CommandLine line =
         Main.commandLine(
             Main.class,
-            (config, raw) -> {
+            _ -> {
               throw new AssertionError("no node is started");
             });
     line.setOut(new PrintWriter(out, true));

@@ -318,7 +318,7 @@ class PartitionedRestoreTest {
     CommandLine line =
         Main.commandLine(
             PartitionedRestoreTest.class,
-            (loaded, raw) -> {
+            _ -> {
               throw new StartupException("this test starts its nodes itself");
             });
     line.setOut(new PrintWriter(out, true));
@@ -374,7 +374,7 @@ class PartitionedRestoreTest {
 
   private void start(Path config) throws Exception {
     LoadedConfig loaded = ConfigLoader.load(config);
-    running.add(ConvergeNode.start(loaded.node(), loaded.raw()));
+    running.add(ConvergeNode.start(loaded.node()));
   }
 
   private void assertDoesNotStart(Path config) {

@@ -216,7 +216,7 @@ class ReplicatedMigrationTest {
     CommandLine line =
         Main.commandLine(
             ReplicatedMigrationTest.class,
-            (loaded, raw) -> {
+            _ -> {
               throw new StartupException("no node here");
             });
     line.setOut(new PrintWriter(output, true));

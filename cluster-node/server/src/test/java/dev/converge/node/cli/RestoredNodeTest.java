@@ -88,7 +88,7 @@ class RestoredNodeTest {
     CommandLine line =
         Main.commandLine(
             RestoredNodeTest.class,
-            (loaded, raw) -> {
+            _ -> {
               throw new StartupException("no node here");
             });
     line.setOut(new PrintWriter(out, true));

@@ -338,7 +338,7 @@ class SplitRestoreTest {
 
   private TestApi start(Path config, int node) throws Exception {
     LoadedConfig loaded = ConfigLoader.load(config);
-    running.add(ConvergeNode.start(loaded.node(), loaded.raw()));
+    running.add(ConvergeNode.start(loaded.node()));
     return api(node);
   }
 

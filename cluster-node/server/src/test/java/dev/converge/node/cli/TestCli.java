@@ -18,7 +18,7 @@ final class TestCli {
     CommandLine line =
         Main.commandLine(
             TestCli.class,
-            (loaded, raw) -> {
+            _ -> {
               throw new StartupException("this test starts its nodes itself");
             });
     line.setOut(new PrintWriter(output, true));

@@ -37,7 +37,7 @@ class TokenCommandTest {
     CommandLine line =
         Main.commandLine(
             Main.class,
-            (config, raw) -> {
+            _ -> {
               throw new StartupException("none");
             });
     line.setOut(new PrintWriter(out, true));

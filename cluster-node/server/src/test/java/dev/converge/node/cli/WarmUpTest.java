@@ -80,8 +80,7 @@ class WarmUpTest {
   private RestartingNode start(String limit) throws StartupException {
     return WarmUp.start(
         ConvergeNode.builder(config(1)),
-        config(1),
-        ConfigFactory.parseString("converge.node.warm-up = " + limit));
+        config(1).withSettings(ConfigFactory.parseString("converge.node.warm-up = " + limit)));
   }
 
   private NodeConfig config(int index) {

@@ -26,7 +26,6 @@ import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.config.internal.PartitionSettings;
-import dev.converge.node.config.internal.RegionSettings;
 import dev.converge.node.features.OfflineRestore;
 import dev.converge.node.json.Json;
 import dev.converge.node.testing.ListPages;
@@ -309,7 +308,7 @@ public final class ClockedCluster implements AutoCloseable {
       Config region = regions.get().settings(first);
       OfflineRestore.run(
           first,
-          RegionSettings.from(region, first),
+          first.withSettings(region).region(),
           PartitionSettings.from(region),
           file,
           BackupContents.check(file),

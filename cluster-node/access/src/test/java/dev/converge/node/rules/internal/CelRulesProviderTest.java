@@ -22,7 +22,7 @@ class CelRulesProviderTest {
         ConfigLoader.load(
             ConfigFactory.parseString(
                 "converge { node.name = a, documents.note.sealed = [pin]\n" + text + "\n}"));
-    RuleSettings settings = RuleSettings.from(config.raw(), config.node());
+    RuleSettings settings = config.node().rules();
     var documents = config.node().documents();
     return AccessRulesProvider.load(settings)
         .compile(settings, documents, ReadyMadeTypes.with(documents), () -> false);

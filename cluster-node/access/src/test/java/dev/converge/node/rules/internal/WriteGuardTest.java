@@ -14,7 +14,6 @@ import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
-import dev.converge.node.config.internal.RuleSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
@@ -127,10 +126,7 @@ class WriteGuardTest {
     rules =
         new CelRulesProvider()
             .compile(
-                RuleSettings.from(config.raw(), config.node()),
-                config.node().documents(),
-                node.types(),
-                IS_LAGGING::get);
+                config.node().rules(), config.node().documents(), node.types(), IS_LAGGING::get);
     await().atMost(Duration.ofSeconds(60)).until(node::isReady);
   }
 

@@ -7,7 +7,6 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.TlsConfig;
 import dev.converge.node.config.internal.AccessSettings;
-import dev.converge.node.config.internal.NetworkConfig;
 import dev.converge.replica.connection.Secret;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,8 +21,8 @@ public final class Exposure {
   private Exposure() {}
 
   /** Returns whether a node can tell its peers from strangers. */
-  public static boolean authenticatesPeers(NodeConfig config, Config raw) {
-    return config.tls().isPresent() || Secret.isSet(raw);
+  public static boolean authenticatesPeers(NodeConfig config) {
+    return config.tls().isPresent() || Secret.isSet(config.settings());
   }
 
   /**
@@ -31,7 +30,7 @@ public final class Exposure {
    *
    * @param config for a worker, with the other regions as its peers
    */
-  public static List<String> problems(NodeConfig config, Config raw, boolean hasHttp) {
+  public static List<String> problems(NodeConfig config, boolean hasHttp) {
     List<String> problems = new ArrayList<>();
     boolean servesNetwork = hasHttp && !config.http().isLoopback();
     WithoutToken anonymous = config.access().withoutToken();
@@ -42,30 +41,35 @@ public final class Exposure {
                   + " converge.security.tokens-file = tokens.conf")
               .formatted(config.http()));
     }
-    if (hasHttp && config.access().jwt().isEmpty() && !AccessSettings.types(raw).isEmpty()) {
+    if (hasHttp
+        && config.access().jwt().isEmpty()
+        && !AccessSettings.types(config.settings()).isEmpty()) {
       problems.add(
           "converge.access would restrict no caller, because it applies to the users of an identity"
               + " provider; set converge.security.jwt.issuer and audience, or use converge local"
               + " --dev-users");
     }
-    if (!config.peers().isEmpty() && !authenticatesPeers(config, raw)) {
+    if (!config.peers().isEmpty() && !authenticatesPeers(config)) {
       problems.add("it has peers, but cannot tell them from strangers; " + ADD_SECRET);
     }
     if (config.edge().enabled()) {
-      config.edge().mqtt().ifPresent(mqtt -> checkBroker(Broker.parse(mqtt.url()), raw, problems));
+      config
+          .edge()
+          .mqtt()
+          .ifPresent(mqtt -> checkBroker(Broker.parse(mqtt.url()), config.settings(), problems));
     }
     if (config.tls().isPresent()) {
       return problems;
     }
-    Endpoint remote = new Endpoint(LinkAddresses.bindHost(config, raw), config.remote().port());
-    if ((servesNetwork || !remote.isLoopback()) && !TlsConfig.isTurnedOff(raw)) {
+    Endpoint remote = new Endpoint(LinkAddresses.bindHost(config), config.remote().port());
+    if ((servesNetwork || !remote.isLoopback()) && !TlsConfig.isTurnedOff(config.settings())) {
       problems.add(
           ("%s would send data and credentials over the network unencrypted; run converge certs and"
                   + " set converge.security.tls, or add converge.security.tls = off if a proxy or"
                   + " the network encrypts them")
               .formatted(servesNetwork ? "HTTP on " + config.http() : "replication on " + remote));
     }
-    String actors = NetworkConfig.from(raw).actorsHost();
+    String actors = config.network().actorsHost();
     if (!actors.isEmpty() && !new Endpoint(actors, 0).isLoopback()) {
       problems.add(
           ("converge.actors.host is %s, but only TLS authenticates actor systems and workers on"

@@ -18,7 +18,8 @@ public final class LinkAddresses {
   private LinkAddresses() {}
 
   /** Returns the settings of a node's peer connections. */
-  public static ConnectionSettings settings(NodeConfig config, NetworkConfig network, Config raw) {
+  public static ConnectionSettings settings(NodeConfig config, NetworkConfig network) {
+    Config raw = config.settings();
     Endpoint remote = config.remote();
     String translated = text(raw, "bind.port");
     int bindPort = translated.isEmpty() ? remote.port() : Integer.parseInt(translated);
@@ -26,7 +27,7 @@ public final class LinkAddresses {
         Secret.of(raw, config.tls().isPresent()),
         remote.host(),
         remote.port(),
-        bindHost(config, raw),
+        bindHost(config),
         bindPort,
         text(raw, "advanced.tcp.outbound-client-hostname"),
         network.silenceTimeout(),
@@ -34,8 +35,8 @@ public final class LinkAddresses {
   }
 
   /** Returns the local address behind {@code converge.remote.host}. */
-  public static String bindHost(NodeConfig config, Config raw) {
-    String translated = text(raw, "bind.hostname");
+  public static String bindHost(NodeConfig config) {
+    String translated = text(config.settings(), "bind.hostname");
     return translated.isEmpty() ? config.remote().host() : translated;
   }
 

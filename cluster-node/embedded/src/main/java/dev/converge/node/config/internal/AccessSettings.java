@@ -76,12 +76,13 @@ public record AccessSettings(
   }
 
   /** Reads a node's settings and schema files. */
-  public static AccessSettings from(Config raw, NodeConfig node) throws InvalidConfigException {
-    return read(raw, node).access();
+  public static AccessSettings from(NodeConfig node) throws InvalidConfigException {
+    return read(node).access();
   }
 
-  static RuleSettings read(Config raw, NodeConfig node) throws InvalidConfigException {
-    Config all = Section.resolved(raw.withFallback(ConfigFactory.parseString("converge {}")));
+  static RuleSettings read(NodeConfig node) throws InvalidConfigException {
+    Config all =
+        Section.resolved(node.settings().withFallback(ConfigFactory.parseString("converge {}")));
     List<Problem> problems = new ArrayList<>();
     Section converge = new Section(all.getObject("converge"), "converge", problems, _ -> {});
     Section access = converge.section("access");
@@ -94,7 +95,7 @@ public record AccessSettings(
                 maxLag(access)),
             cascading(converge.section("documents"), rules, node.documents().keySet()),
             rules.values().stream().anyMatch(type -> type.containsKey(PARENT_ID))
-                ? PartitionSettings.from(raw)
+                ? PartitionSettings.from(node.settings())
                 : PartitionLayout.SINGLE,
             all);
     if (!rules.isEmpty()) {

@@ -1,6 +1,5 @@
 package dev.converge.node.config.internal;
 
-import com.typesafe.config.Config;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import java.util.List;
@@ -22,9 +21,12 @@ public final class IndexSettings {
    *
    * @throws IllegalArgumentException if an index is invalid
    */
-  public static Map<String, Map<String, List<String>>> from(Config raw, NodeConfig node) {
+  public static Map<String, Map<String, List<String>>> from(NodeConfig node) {
     return Section.read(
-        raw, "indexes", Map.of(), section -> Map.copyOf(read(section, node.documents())));
+        node.settings(),
+        "indexes",
+        Map.of(),
+        section -> Map.copyOf(read(section, node.documents())));
   }
 
   public static Map<String, Map<String, List<String>>> read(

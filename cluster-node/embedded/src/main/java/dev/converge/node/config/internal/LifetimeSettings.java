@@ -1,6 +1,5 @@
 package dev.converge.node.config.internal;
 
-import com.typesafe.config.Config;
 import dev.converge.entity.internal.EntityLifetime;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
@@ -32,8 +31,9 @@ public record LifetimeSettings(
    *
    * @throws IllegalArgumentException if a value is invalid
    */
-  public static Map<String, LifetimeSettings> from(Config raw, NodeConfig node) {
-    return Section.read(raw, "lifetimes", Map.of(), section -> read(section, node.documents()));
+  public static Map<String, LifetimeSettings> from(NodeConfig node) {
+    return Section.read(
+        node.settings(), "lifetimes", Map.of(), section -> read(section, node.documents()));
   }
 
   /** Returns whether the type does more than compact its idle entities. */

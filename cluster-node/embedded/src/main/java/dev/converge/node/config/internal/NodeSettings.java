@@ -23,7 +23,7 @@ public final class NodeSettings {
   private static final Config INSTEAD_OF_APPLICATION =
       ConfigFactory.parseString("converge = null, pekko.fail-mixed-versions = off");
 
-  /** The other sections belong to a {@link NodeConfig}, which a program can build without them. */
+  /** The other sections are components of a {@link NodeConfig}, which a program can build. */
   private static final List<String> INHERITED =
       List.of(
           "access",
@@ -42,9 +42,10 @@ public final class NodeSettings {
   private NodeSettings() {}
 
   /** Adds the application's values for the keys that a node's own settings lack. */
-  public static Config complete(Config own) {
+  public static NodeConfig complete(NodeConfig node) {
+    Config own = node.settings();
     if (own.hasPath(IS_ISOLATED)) {
-      return own;
+      return node;
     }
     Config application = PekkoManifests.loadConfig();
     if (!TlsConfig.isTurnedOff(application)) {
@@ -54,7 +55,7 @@ public final class NodeSettings {
     for (String section : INHERITED) {
       all = all.withFallback(application.withOnlyPath("converge." + section));
     }
-    return all;
+    return node.withSettings(all);
   }
 
   /** Returns whether settings, which need not be resolved, name a source of tokens. */

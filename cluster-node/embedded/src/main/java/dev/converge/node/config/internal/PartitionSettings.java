@@ -33,8 +33,8 @@ public final class PartitionSettings {
    *
    * @throws IllegalArgumentException if a value is invalid or conflicts with another setting
    */
-  public static PartitionLayout from(Config raw, NodeConfig node) {
-    PartitionLayout layout = from(raw);
+  public static PartitionLayout from(NodeConfig node) {
+    PartitionLayout layout = from(node.settings());
     Optional<String> conflict = conflict(layout, node);
     if (conflict.isPresent()) {
       throw new IllegalArgumentException(PATH + ".count " + conflict.get());

@@ -47,8 +47,8 @@ public record RegionSettings(
    *
    * @throws IllegalArgumentException if a value is invalid
    */
-  public static Optional<RegionSettings> from(Config raw, NodeConfig node) {
-    Config all = raw.resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+  public static Optional<RegionSettings> from(NodeConfig node) {
+    Config all = node.settings().resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
     if (!all.hasPath(NAME)) {
       return Optional.empty();
     }

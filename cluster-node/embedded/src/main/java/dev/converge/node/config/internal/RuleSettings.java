@@ -16,7 +16,7 @@ import java.util.Set;
 public record RuleSettings(
     AccessSettings access, Set<String> cascading, PartitionLayout layout, Config resolved) {
   /** See {@link AccessSettings#from}. */
-  public static RuleSettings from(Config raw, NodeConfig node) throws InvalidConfigException {
-    return AccessSettings.read(raw, node);
+  public static RuleSettings from(NodeConfig node) throws InvalidConfigException {
+    return AccessSettings.read(node);
   }
 }

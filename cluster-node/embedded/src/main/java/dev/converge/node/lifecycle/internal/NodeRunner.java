@@ -1,6 +1,5 @@
 package dev.converge.node.lifecycle.internal;
 
-import com.typesafe.config.Config;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.RunningNode;
 import dev.converge.node.lifecycle.StartupException;
@@ -14,10 +13,8 @@ public interface NodeRunner {
    * before it accesses that directory, and releases it when the node stops or fails to start.
    *
    * @param config the node's configuration
-   * @param raw the entire resolved configuration file; its {@code pekko.*} and other third-party
-   *     keys override the node's defaults for them
    * @throws StartupException if the node cannot start for a reason that the user can fix; no part
    *     of the node is left running
    */
-  RunningNode start(NodeConfig config, Config raw) throws StartupException;
+  RunningNode start(NodeConfig config) throws StartupException;
 }

@@ -1,6 +1,5 @@
 package dev.converge.node.lifecycle.internal;
 
-import com.typesafe.config.Config;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.StartupException;
 import java.util.Optional;
@@ -36,9 +35,9 @@ public enum OptionalLibrary {
    *
    * @throws StartupException if one is missing
    */
-  public static void requireFor(NodeConfig config, Config raw) throws StartupException {
+  public static void requireFor(NodeConfig config) throws StartupException {
     String http2 = "converge.http.http2";
-    if (raw.hasPath(http2) && raw.getBoolean(http2)) {
+    if (config.settings().hasPath(http2) && config.settings().getBoolean(http2)) {
       NETTY_HTTP2.require(http2);
     }
     if (config.tls().isPresent()) {

@@ -3,8 +3,6 @@ package dev.converge.node.config.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
@@ -36,15 +34,14 @@ class AccessSettingsTest {
 
   private AccessSettings settings(String text) throws Exception {
     LoadedConfig config = load(text);
-    return AccessSettings.from(config.raw(), config.node());
+    return AccessSettings.from(config.node());
   }
 
   @Test
   void thereAreNoRulesByDefault() throws Exception {
     assertThat(settings("").isEmpty()).isTrue();
     assertThat(AccessSettings.types(load("").raw())).isEmpty();
-    assertThat(AccessSettings.from(ConfigFactory.empty(), NodeConfig.builder("a").build()).maxLag())
-        .isEmpty();
+    assertThat(AccessSettings.from(NodeConfig.builder("a").build()).maxLag()).isEmpty();
   }
 
   @Test
@@ -112,12 +109,11 @@ class AccessSettingsTest {
   void aSchemaFileIsReadOnlyWhenItIsNeeded() throws Exception {
     Path file = folder.resolve("job.json");
     LoadedConfig config = load("documents.job.schema = " + ConfigUtil.quoteString(file.toString()));
-    Config raw = config.raw();
 
-    assertThatThrownBy(() -> AccessSettings.from(raw, config.node()))
+    assertThatThrownBy(() -> AccessSettings.from(config.node()))
         .hasMessageContainingAll("converge.documents.job.schema", file + ", which does not exist");
     Files.writeString(file, "{}");
-    assertThat(AccessSettings.from(raw, config.node()).schemas().values())
+    assertThat(AccessSettings.from(config.node()).schemas().values())
         .extracting(AccessSettings.Source::text)
         .containsExactly("{}");
   }

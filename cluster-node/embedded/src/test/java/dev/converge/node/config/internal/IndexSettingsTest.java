@@ -25,7 +25,7 @@ class IndexSettingsTest {
   void indexesAreReadByTypeAndName() throws InvalidConfigException {
     LoadedConfig loaded =
         load("order { by-customer = [customer, placedAt], gone = null }, note.a = fields.city");
-    assertThat(IndexSettings.from(loaded.raw(), loaded.node()))
+    assertThat(loaded.node().indexes())
         .isEqualTo(
             Map.of(
                 "order", Map.of("by-customer", List.of("customer", "placedAt")),

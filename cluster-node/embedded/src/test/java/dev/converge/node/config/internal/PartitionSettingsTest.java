@@ -49,8 +49,8 @@ class PartitionSettingsTest {
   void partitionsNeedRoomInTheName() {
     NodeConfig node = NodeConfig.builder("n".repeat(62)).build();
 
-    assertThat(PartitionSettings.from(settings("partitions.count = 8"), node).count()).isEqualTo(8);
-    assertThatThrownBy(() -> PartitionSettings.from(settings("partitions.count = 16"), node))
+    assertThat(node.withSettings(settings("partitions.count = 8")).layout().count()).isEqualTo(8);
+    assertThatThrownBy(() -> node.withSettings(settings("partitions.count = 16")).layout())
         .hasMessageContaining("n.15 would exceed 64 characters");
   }
 }

@@ -30,7 +30,7 @@ class RegionSettingsTest {
   @Test
   void aWorkerActsUnderItsRegionsNameWithTheOtherRegionsAsPeers() throws Exception {
     LoadedConfig loaded = load(WORKER);
-    RegionSettings region = RegionSettings.from(loaded.raw(), loaded.node()).orElseThrow();
+    RegionSettings region = loaded.node().region().orElseThrow();
 
     assertThat(loaded.node().name()).isEqualTo("eu");
     assertThat(loaded.node().dataDir()).endsWithRaw(Path.of("worker-1"));
@@ -47,7 +47,7 @@ class RegionSettingsTest {
   void aNodeWithoutTheSettingsIsNoWorker() throws Exception {
     LoadedConfig loaded = load("node.name = a");
 
-    assertThat(RegionSettings.from(loaded.raw(), loaded.node())).isEmpty();
+    assertThat(loaded.node().region()).isEmpty();
   }
 
   @ParameterizedTest

@@ -162,7 +162,7 @@ class IdentityProvidersTest {
         new Issuer(
             provider.path(), provider.keysPath(), provider.algorithm(), json(provider.key()))) {
       LoadedConfig config = recipe(provider.name(), issuer);
-      ConvergeNode node = ConvergeNode.start(config.node(), config.raw());
+      ConvergeNode node = ConvergeNode.start(config.node());
       try {
         String user = token(issuer, provider, "");
         String own = note(json(provider.user()).get("sub") + "/1");

@@ -109,7 +109,7 @@ public final class TrainingCluster implements AutoCloseable {
                       Optional.of(LocalSecurity.tokensFile(directory)),
                       AccessConfig.WithoutToken.NONE))
               .build();
-      nodes.add(runner.start(config, secret.withFallback(NodeSettings.ISOLATED)));
+      nodes.add(runner.start(config.withSettings(secret.withFallback(NodeSettings.ISOLATED))));
     } catch (StartupException | InvalidConfigException e) {
       throw new CompletionException(e);
     }

@@ -25,7 +25,7 @@ class LocalRegionsTest {
   void aWorkerHasItsRegionsSchemaAndDirectoryAndTheOtherRegionsAsContacts() throws Exception {
     var loaded = ConfigLoader.load(configFile(layout(2, 3, GIVEN, Optional.empty()), 5));
 
-    RegionSettings region = RegionSettings.from(loaded.raw(), loaded.node()).orElseThrow();
+    RegionSettings region = loaded.node().region().orElseThrow();
 
     assertThat(region.name()).isEqualTo("us");
     assertThat(region.worker()).isEqualTo("us-2");

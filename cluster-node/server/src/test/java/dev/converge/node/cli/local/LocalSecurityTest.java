@@ -33,7 +33,7 @@ class LocalSecurityTest {
     Files.writeString(layout.configFile(1), layout.configText(1));
     LoadedConfig config = ConfigLoader.load(layout.configFile(1));
 
-    ConvergeNode node = ConvergeNode.start(config.node(), config.raw());
+    ConvergeNode node = ConvergeNode.start(config.node());
     try {
       HttpClient client = PlainHttp.client(Duration.ofSeconds(10), security.trust());
       HttpRequest.Builder request =
