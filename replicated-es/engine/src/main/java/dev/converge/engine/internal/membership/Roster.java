@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Roster {
   /**
-   * {@link EpochChange} is public API and a stored format, so it cannot get another component. It
-   * lists a suspended member among the retired ones with this bit in its incarnation, which no
-   * member has.
+   * A stored {@link EpochChange} lists a suspended member among the retired ones, with this bit of
+   * its incarnation inverted. A member has the bit itself if its database was created under a clock
+   * that showed 2074 or later, so only a roster can tell the two cases apart, and no codec.
    */
   private static final long SUSPENDED = 1L << 62;
 

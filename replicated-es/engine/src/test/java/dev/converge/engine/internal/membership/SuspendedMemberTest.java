@@ -92,4 +92,19 @@ class SuspendedMemberTest {
           .contains("was released");
     }
   }
+
+  @Test
+  void aMemberFromAClockFarAheadIsSuspendedAndRetiredLikeAnyOther() {
+    ReplicaId late = new ReplicaId("c", (1L << 62) + 5);
+    Roster first = Roster.of(ReplicaSet.first(List.of(A, B, late)));
+    VersionVector none = VersionVector.empty();
+
+    Roster suspended = first.after(Roster.decision(1, Change.suspend(List.of(late)), none));
+    assertThat(suspended.suspended()).containsExactly(late);
+    assertThat(suspended.isRetired(late)).isFalse();
+
+    Roster retired = first.after(Roster.decision(1, Change.retire(List.of(late)), none));
+    assertThat(retired.set().members()).containsExactly(A, B);
+    assertThat(retired.isRetired(late)).isTrue();
+  }
 }
