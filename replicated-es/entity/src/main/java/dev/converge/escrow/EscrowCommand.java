@@ -1,8 +1,8 @@
 package dev.converge.escrow;
 
-import java.util.List;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import dev.converge.crdt.internal.InternalApi;
+import dev.converge.entity.internal.escrow.HolderCommand;
 
 /**
  * A command of an {@link Escrow}. Each amount must be from 1 to {@link Escrow#MAX_AMOUNT}. The node
@@ -36,38 +36,10 @@ public sealed interface EscrowCommand {
   record Reclaim(String holder) implements EscrowCommand {}
 
   /**
-   * Gives away what a node can spare.
-   *
-   * @param peers the nodes that it reaches, as holders
-   * @param waiting the amounts of the node's own waiting commands that go first
-   * @param asker the peer that lacks {@code missing} units for its waiting commands, if one asks
+   * The commands that nodes and devices send themselves; not part of the API. The list of subtypes
+   * lets workers derive their codec.
    */
-  record Distribute(Set<String> peers, List<Long> waiting, @Nullable String asker, long missing)
-      implements EscrowCommand {}
-
-  /**
-   * A command as a node runs it.
-   *
-   * @param node that node, as a holder
-   * @param replica the name of the node's replica
-   * @param device the device that has sent the command, as a holder
-   * @param isKeyed whether the command has a request id, so that another node may run it too
-   * @param finalTime the node's final time, packed
-   */
-  record AtNode(
-      String node,
-      String replica,
-      @Nullable String device,
-      boolean isKeyed,
-      long finalTime,
-      EscrowCommand command)
-      implements EscrowCommand {}
-
-  /**
-   * A command as a device previews it.
-   *
-   * @param device that device, as a holder
-   * @param isNew false for a queued command, which counts whatever the share has become since
-   */
-  record OnDevice(String device, boolean isNew, EscrowCommand command) implements EscrowCommand {}
+  @InternalApi
+  @JsonSubTypes(@JsonSubTypes.Type(HolderCommand.class))
+  non-sealed interface Internal extends EscrowCommand {}
 }

@@ -4,9 +4,10 @@ import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.binary.DecodingException;
 import dev.converge.crdt.binary.DecodingLimits;
+import dev.converge.entity.internal.escrow.Bookkeeping;
+import dev.converge.entity.internal.escrow.Bookkeeping.Lot;
 import dev.converge.entity.internal.types.ReplaceableStates;
 import dev.converge.entity.internal.types.WireException;
-import dev.converge.escrow.EscrowState.Lot;
 import dev.converge.pekko.StateCodec;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,13 +20,13 @@ final class EscrowStates implements StateCodec<EscrowState>, ReplaceableStates {
   public byte[] encode(EscrowState state) {
     BinaryWriter out = new BinaryWriter().writeZigZag(state.added()).writeZigZag(state.sold());
     write(out, state.shares());
-    write(out, state.demand());
-    out.writeVarint(state.lots().size());
-    for (Lot lot : state.lots()) {
+    write(out, state.bookkeeping().demand());
+    out.writeVarint(state.bookkeeping().lots().size());
+    for (Lot lot : state.bookkeeping().lots()) {
       out.writeString(lot.node()).writeZigZag(lot.units()).writeLong(lot.time());
     }
-    write(out, state.counted());
-    return out.writeZigZag(state.largest()).toByteArray();
+    write(out, state.bookkeeping().counted());
+    return out.writeZigZag(state.bookkeeping().largest()).toByteArray();
   }
 
   private static void write(BinaryWriter out, Map<String, Long> sorted) {
@@ -42,10 +43,7 @@ final class EscrowStates implements StateCodec<EscrowState>, ReplaceableStates {
               in.readZigZag(),
               in.readZigZag(),
               numbers(in),
-              numbers(in),
-              lots(in),
-              numbers(in),
-              in.readZigZag());
+              new Bookkeeping(numbers(in), lots(in), numbers(in), in.readZigZag()));
       in.expectEnd();
       return state;
     } catch (DecodingException e) {

@@ -1,6 +1,7 @@
 package dev.converge.escrow;
 
-import dev.converge.escrow.EscrowState.Lot;
+import dev.converge.entity.internal.escrow.Bookkeeping;
+import dev.converge.entity.internal.escrow.Bookkeeping.Lot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,12 +28,12 @@ final class Ledger {
 
   private Ledger(EscrowState state, long time) {
     this.shares = new TreeMap<>(state.shares());
-    this.demand = new TreeMap<>(state.demand());
-    this.lots = new ArrayList<>(state.lots());
+    this.demand = new TreeMap<>(state.bookkeeping().demand());
+    this.lots = new ArrayList<>(state.bookkeeping().lots());
     this.time = time;
     this.added = state.added();
     this.sold = state.sold();
-    this.largest = state.largest();
+    this.largest = state.bookkeeping().largest();
   }
 
   /** Returns the state after the event that a replica wrote at a packed time. */
@@ -40,9 +41,10 @@ final class Ledger {
     Ledger it = new Ledger(state, time);
     it.apply(event);
     long duplicates = event instanceof EscrowEvent.Distributed noted ? noted.duplicates() : 0;
-    Map<String, Long> counted = new TreeMap<>(state.counted());
+    Map<String, Long> counted = new TreeMap<>(state.bookkeeping().counted());
     counted.merge(replica, 1 + duplicates, Long::sum);
-    return new EscrowState(it.added, it.sold, it.shares, it.demand, it.lots, counted, it.largest);
+    return new EscrowState(
+        it.added, it.sold, it.shares, new Bookkeeping(it.demand, it.lots, counted, it.largest));
   }
 
   private void apply(EscrowEvent event) {

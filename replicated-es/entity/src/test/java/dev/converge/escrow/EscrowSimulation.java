@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.escrow.HolderCommand;
+import dev.converge.entity.internal.escrow.HolderCommand.Distribute;
 import dev.converge.escrow.EscrowCommand.Acquire;
 import dev.converge.escrow.EscrowCommand.Add;
-import dev.converge.escrow.EscrowCommand.Distribute;
 import dev.converge.escrow.EscrowCommand.Reclaim;
 import dev.converge.escrow.EscrowCommand.Release;
 import dev.converge.escrow.EscrowCommand.Return;
@@ -331,7 +332,7 @@ final class EscrowSimulation {
   private static Effect<EscrowEvent> preview(
       Device device, EscrowState view, EscrowCommand command, boolean isNew) {
     return SimulatedNode.ENTITY.onCommand(
-        view, new EscrowCommand.OnDevice(device.holder, isNew, command));
+        view, new HolderCommand.OnDevice(device.holder, isNew, command));
   }
 
   /** A device sends its queue again to each gateway, which waits for what it had seen. */

@@ -3,8 +3,8 @@ package dev.converge.escrow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.converge.escrow.EscrowCommand.Distribute;
-import dev.converge.escrow.EscrowCommand.OnDevice;
+import dev.converge.entity.internal.escrow.HolderCommand.Distribute;
+import dev.converge.entity.internal.escrow.HolderCommand.OnDevice;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.TypeFixture;
 import java.nio.file.Path;

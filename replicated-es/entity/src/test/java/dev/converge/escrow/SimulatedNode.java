@@ -12,6 +12,7 @@ import dev.converge.engine.internal.fold.FoldOptions;
 import dev.converge.engine.internal.replica.EntityReplica;
 import dev.converge.engine.internal.sync.SyncLimits;
 import dev.converge.entity.internal.escrow.Distribution;
+import dev.converge.entity.internal.escrow.HolderCommand;
 import dev.converge.entity.internal.types.AuthorOnNode;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
@@ -86,7 +87,7 @@ final class SimulatedNode {
   }
 
   Effect<EscrowEvent> decide(EscrowCommand command, String device, boolean isKeyed) {
-    var at = new EscrowCommand.AtNode(holder, name, device, isKeyed, finalTime.packed(), command);
+    var at = new HolderCommand.AtNode(holder, name, device, isKeyed, finalTime.packed(), command);
     return ENTITY.onCommand(state(), at, new Author(state(), version()));
   }
 

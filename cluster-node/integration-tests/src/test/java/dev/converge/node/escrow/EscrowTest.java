@@ -12,6 +12,7 @@ import dev.converge.edge.client.EdgeEscrow;
 import dev.converge.edge.client.QueuedWrite;
 import dev.converge.edge.client.RefusedException;
 import dev.converge.edge.client.core.Status;
+import dev.converge.entity.internal.escrow.HolderCommand;
 import dev.converge.escrow.Escrow;
 import dev.converge.escrow.EscrowCommand;
 import dev.converge.escrow.EscrowEvent;
@@ -220,7 +221,7 @@ class EscrowTest {
         .contains("retire that node");
     shop.post(1, "/v1/shares/reclaim", "{'holder':'node-2'}").expect(400);
     var forged =
-        new EscrowCommand.AtNode(
+        new HolderCommand.AtNode(
             "node:node-2", "node-2", null, false, 0, new EscrowCommand.Take(1));
     assertThatThrownBy(() -> done(cluster.node(1).entities().get(Escrow.TYPE, "named").run(forged)))
         .hasMessageContaining("only an enrolled device");

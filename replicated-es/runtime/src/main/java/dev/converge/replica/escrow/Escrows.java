@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.internal.membership.ReplicaSet;
 import dev.converge.entity.internal.escrow.Distribution;
+import dev.converge.entity.internal.escrow.HolderCommand;
 import dev.converge.escrow.Escrow;
 import dev.converge.escrow.EscrowCommand;
 import dev.converge.escrow.EscrowState;
@@ -171,7 +172,7 @@ public final class Escrows implements CommandHook {
     Matcher device = DEVICE_REQUEST.matcher(request == null ? "" : request.value());
     boolean spends =
         command instanceof EscrowCommand.Acquire
-            || command instanceof EscrowCommand.Distribute
+            || command instanceof HolderCommand.Distribute
             || (command instanceof EscrowCommand.Take && !device.matches());
     if (spends && runtime.parts().replicas().hasUnrecovered(type.key(id))) {
       throw new EntityUnavailableException(
@@ -179,7 +180,7 @@ public final class Escrows implements CommandHook {
               .formatted(id),
           null);
     }
-    return new EscrowCommand.AtNode(
+    return new HolderCommand.AtNode(
         holder(runtime.self()),
         runtime.self().name(),
         device.matches() ? Escrow.device(device.group(1)) : null,
@@ -223,7 +224,7 @@ public final class Escrows implements CommandHook {
     return Timeouts.within(runtime.settings().askTimeout(), view);
   }
 
-  CompletionStage<EntityAnswer<EscrowState>> distribute(String id, EscrowCommand.Distribute how) {
+  CompletionStage<EntityAnswer<EscrowState>> distribute(String id, HolderCommand.Distribute how) {
     return new LocalRef<>(runtime, partition, type, id).run(how);
   }
 }

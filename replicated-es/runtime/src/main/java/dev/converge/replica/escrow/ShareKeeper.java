@@ -2,8 +2,8 @@ package dev.converge.replica.escrow;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.entity.internal.escrow.Distribution;
+import dev.converge.entity.internal.escrow.HolderCommand.Distribute;
 import dev.converge.entity.internal.types.Keys;
-import dev.converge.escrow.EscrowCommand.Distribute;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.threads.Failures;
 import dev.converge.replica.threads.Scheduler;

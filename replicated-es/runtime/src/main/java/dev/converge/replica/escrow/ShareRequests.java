@@ -2,7 +2,7 @@ package dev.converge.replica.escrow;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.entity.internal.escrow.Distribution;
-import dev.converge.escrow.EscrowCommand.Distribute;
+import dev.converge.entity.internal.escrow.HolderCommand.Distribute;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.SessionToken;
 import dev.converge.replica.entity.EntityRuntime;

@@ -2,7 +2,7 @@ package dev.converge.entity.internal.escrow;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.escrow.EscrowCommand.Distribute;
+import dev.converge.entity.internal.escrow.HolderCommand.Distribute;
 import dev.converge.escrow.EscrowEvent.Distributed;
 import dev.converge.escrow.EscrowState;
 import java.util.List;
@@ -28,15 +28,24 @@ public record Distribution(EscrowState state, String node, long finalTime, long 
   /** Returns what a node sees in a state with these events. */
   public static Distribution of(
       EscrowState state, VersionVector version, String node, String replica, long finalTime) {
-    long duplicates = -state.counted().getOrDefault(replica, 0L);
+    long duplicates = -state.bookkeeping().counted().getOrDefault(replica, 0L);
     for (Map.Entry<ReplicaId, Long> events : version.entries().entrySet()) {
       duplicates += events.getKey().name().equals(replica) ? events.getValue() : 0;
     }
     return new Distribution(state, node, finalTime, duplicates);
   }
 
+  /** Returns the part of a share that is certain when a packed time is final. */
+  private long spendable(String holder, long time) {
+    long units = state.share(holder);
+    for (Bookkeeping.Lot lot : state.bookkeeping().lots()) {
+      units -= lot.node().equals(holder) && lot.time() > time ? lot.units() : 0;
+    }
+    return Math.max(0, units);
+  }
+
   private long spendable() {
-    return state.spendable(node, finalTime) - refunded();
+    return spendable(node, finalTime) - refunded();
   }
 
   /**
@@ -45,10 +54,11 @@ public record Distribution(EscrowState state, String node, long finalTime, long 
    * all. The event handler never sees a duplicate, but it has seen the original's equal amount.
    */
   private long refunded() {
-    long units = state.spendable(node, finalTime);
+    long units = spendable(node, finalTime);
     return duplicates <= 0
         ? 0
-        : (long) Math.min((double) units, (double) duplicates * (double) state.largest());
+        : (long)
+            Math.min((double) units, (double) duplicates * (double) state.bookkeeping().largest());
   }
 
   /**
@@ -69,7 +79,8 @@ public record Distribution(EscrowState state, String node, long finalTime, long 
       level(request.peers(), spare, given);
     }
     boolean settles =
-        state.lots().stream().anyMatch(lot -> lot.node().equals(node) && lot.time() <= finalTime);
+        state.bookkeeping().lots().stream()
+            .anyMatch(lot -> lot.node().equals(node) && lot.time() <= finalTime);
     return given.isEmpty() && covered.isEmpty() && !settles && duplicates == 0
         ? null
         : new Distributed(node, given, covered, finalTime, duplicates, refunded());
@@ -103,12 +114,13 @@ public record Distribution(EscrowState state, String node, long finalTime, long 
     double demand = 0;
     for (String one : nodes) {
       units += Math.max(0, state.share(one));
-      demand += state.demand().getOrDefault(one, 0L);
+      demand += state.bookkeeping().demand().getOrDefault(one, 0L);
     }
     double equal = 1.0 / nodes.size();
     Map<String, Long> targets = new TreeMap<>();
     for (String one : nodes) {
-      double wanted = demand == 0 ? equal : state.demand().getOrDefault(one, 0L) / demand;
+      double wanted =
+          demand == 0 ? equal : state.bookkeeping().demand().getOrDefault(one, 0L) / demand;
       long target = Math.round(units * (EQUAL_PART * equal + (1 - EQUAL_PART) * wanted));
       targets.put(one, Math.max(1, target));
     }
@@ -150,7 +162,7 @@ public record Distribution(EscrowState state, String node, long finalTime, long 
   public boolean mayGet(long amount, Set<String> peers, boolean canFinalize) {
     long units = canFinalize ? Math.max(0, state.share(node)) : spendable();
     for (String peer : peers) {
-      units += state.spendable(peer, canFinalize ? Long.MAX_VALUE : finalTime);
+      units += spendable(peer, canFinalize ? Long.MAX_VALUE : finalTime);
     }
     return amount <= Math.min(units, state.free());
   }
@@ -158,7 +170,7 @@ public record Distribution(EscrowState state, String node, long finalTime, long 
   /** Returns the packed time that must become final to settle all the node's lots; 0 if none. */
   public long awaitedTime() {
     long time = 0;
-    for (EscrowState.Lot lot : state.lots()) {
+    for (Bookkeeping.Lot lot : state.bookkeeping().lots()) {
       time = lot.node().equals(node) && lot.time() > finalTime ? Math.max(time, lot.time()) : time;
     }
     return time;

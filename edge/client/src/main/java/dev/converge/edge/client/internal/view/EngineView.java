@@ -23,6 +23,7 @@ import dev.converge.entity.internal.builtin.Document;
 import dev.converge.entity.internal.builtin.DocumentType;
 import dev.converge.entity.internal.builtin.SequenceType;
 import dev.converge.entity.internal.builtin.TextType;
+import dev.converge.entity.internal.escrow.HolderCommand;
 import dev.converge.entity.internal.types.WireException;
 import dev.converge.escrow.Escrow;
 import dev.converge.escrow.EscrowCommand;
@@ -318,7 +319,7 @@ public final class EngineView<C, E, S> {
   private C command(JsonNode json, boolean isNew) {
     C command = type.parseCommand(Fields.of("the command", json));
     return command instanceof EscrowCommand it
-        ? (C) new EscrowCommand.OnDevice(Escrow.device(device.get()), isNew, it)
+        ? (C) new HolderCommand.OnDevice(Escrow.device(device.get()), isNew, it)
         : command;
   }
 
