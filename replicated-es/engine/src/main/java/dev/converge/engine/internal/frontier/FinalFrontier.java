@@ -99,6 +99,9 @@ public final class FinalFrontier {
   private final Map<ReplicaId, Member> members = new TreeMap<>();
   private HybridTimestamp time = HybridTimestamp.ZERO;
 
+  /** Creates an empty frontier. */
+  public FinalFrontier() {}
+
   /**
    * Adds a member; the local replica must also be added. Known members are ignored.
    *

@@ -31,6 +31,9 @@ public final class StableFrontier {
   private final Map<ReplicaId, VersionVector> rows = new TreeMap<>();
   private VersionVector stable = VersionVector.empty();
 
+  /** Creates an empty frontier. */
+  public StableFrontier() {}
+
   /**
    * Adds a member; the local replica must also be added. Known members are ignored.
    *
