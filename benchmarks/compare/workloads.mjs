@@ -33,6 +33,10 @@ const majority = { converge: { ...counter, path: `${counter.path}?write=majority
 const patch = (fields) => ({ command: 'patch', fields });
 /** @param {object} each */
 const ten = (each) => Array(10).fill(each);
+/** @param {object} each */
+const hundred = (each) => Array(100).fill(each);
+const take = { command: 'take', amount: 1 };
+const stocked = { path: '/v1/entities/escrow/e#', body: { command: 'add', amount: 1e9 } };
 
 /** @type {Record<string, Workload>} */
 export const WORKLOADS = {
@@ -66,16 +70,23 @@ export const WORKLOADS = {
   escrows: {
     connections: 32,
     ids: 1_000,
-    converge: {
-      path: '/v1/entities/escrow/e#',
-      body: { command: 'take', amount: 1 },
-      first: { path: '/v1/entities/escrow/e#', body: { command: 'add', amount: 1e9 } },
-    },
+    converge: { path: stocked.path, body: take, first: stocked },
     etcd: {
       path: '/v3/kv/txn',
       body: { compare: [{ target: 'VALUE', ...pair() }], success: [{ requestPut: pair() }] },
       first: put,
     },
+  },
+  bulk: {
+    connections: 8,
+    ids: 1_000,
+    converge: { path: '/v1/entities/counter', body: { commands: hundred({ id: 'c#', body: increment }) } },
+    etcd: { path: '/v3/kv/txn', body: { success: hundred({ requestPut: pair('YnVs##') }) } },
+  },
+  'bulk-escrow': {
+    connections: 8,
+    ids: 1,
+    converge: { path: '/v1/entities/escrow', body: { commands: hundred({ id: 'e#', body: take }) }, first: stocked },
   },
   leases: {
     connections: 32,
