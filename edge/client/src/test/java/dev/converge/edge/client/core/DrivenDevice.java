@@ -40,7 +40,7 @@ public abstract class DrivenDevice {
   int probes;
   public DeviceState state = start("r1");
 
-  public DeviceState start(String run) {
+  public final DeviceState start(String run) {
     return DeviceState.of(
         Settings.DEFAULT,
         new DeviceIdentity("phone", run, "test", Map.of(), new TreeSet<>(), Set.of()),
