@@ -44,7 +44,10 @@ final class ApiBoundary {
 
     boolean isApi(String name) {
       ClassModel type = types.get(name);
-      if (type == null || !isVisible(type) || isMarked(type) || lines.contains("internal " + name)) {
+      if (type == null
+          || !isVisible(type)
+          || isMarked(type)
+          || lines.contains("internal " + name)) {
         return false;
       }
       int nested = name.lastIndexOf('$');
@@ -85,11 +88,10 @@ final class ApiBoundary {
       for (Member member : current.isApi(name) ? members(current, name) : List.<Member>of()) {
         member.types.stream()
             .filter(type -> !member.isInternal && !current.isApi(type))
-            .forEach(
-                type ->
-                    problems.add(
-                        "%s uses the internal type %s; mark it @InternalApi, or move the type"
-                            .formatted(member.name, type)));
+            .forEach(type ->
+                problems.add(
+                    "%s uses the internal type %s; mark it @InternalApi, or move the type"
+                        .formatted(member.name, type)));
       }
     }
   }
@@ -147,9 +149,8 @@ final class ApiBoundary {
     List<Member> all = new ArrayList<>();
     type.fields().stream()
         .filter(field -> (field.flags().flagsMask() & VISIBLE) != 0)
-        .forEach(
-            field ->
-                all.add(member(name + "#" + field.fieldName(), field, field.fieldType().toString())));
+        .forEach(field ->
+            all.add(member(name + "#" + field.fieldName(), field, field.fieldType().toString())));
     for (MethodModel method : type.methods()) {
       if ((method.flags().flagsMask() & VISIBLE) != 0) {
         String own = method.methodName().toString().replace("<init>", constructor(name));
@@ -157,7 +158,14 @@ final class ApiBoundary {
             method.methodTypeSymbol().parameterList().stream()
                 .map(ApiBoundary::nameOf)
                 .collect(Collectors.joining(",", "(", ")"));
-        all.add(member(name + "#" + own + parameters, method, method.methodType().toString()));
+        Member member = member(name + "#" + own + parameters, method, method.methodType() + "");
+        // The mark of a record's component reaches its accessor, but not the constructor.
+        boolean hasMarkedComponent =
+            method.methodName().equalsString("<init>")
+                && type.methods().stream()
+                    .filter(it -> components(version, name).contains(it.methodName().toString()))
+                    .anyMatch(ApiBoundary::isMarked);
+        all.add(new Member(member.name, member.types, member.isInternal || hasMarkedComponent));
       }
     }
     return all;

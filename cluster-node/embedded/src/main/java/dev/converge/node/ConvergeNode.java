@@ -1,6 +1,7 @@
 package dev.converge.node;
 
 import com.typesafe.config.Config;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.node.actors.ActorCluster;
 import dev.converge.node.cluster.Faults;
 import dev.converge.node.cluster.internal.Exposure;
@@ -316,6 +317,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
   }
 
   /** Returns this node's current view of the cluster. */
+  @InternalApi
   public ClusterView cluster() {
     return wiring.services().cluster().view();
   }

@@ -3,6 +3,7 @@ package dev.converge.pekko;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.internal.Backports;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.entity.internal.types.EventRecord;
 import java.nio.charset.StandardCharsets;
 
@@ -19,6 +20,7 @@ public record Erasure(Dot dot, HybridTimestamp time, String reason) {
   public static final int MAX_REASON = 500;
 
   /** Decodes an erasure from an event record whose payload is the reason in UTF-8. */
+  @InternalApi
   public static Erasure of(EventRecord record) {
     return new Erasure(
         record.dot(), record.time(), new String(record.payload(), StandardCharsets.UTF_8));

@@ -135,11 +135,13 @@ public final class Entities {
   }
 
   /** Returns the configuration that an actor system needs to host entities on {@code database}. */
+  @InternalApi
   public static Config config(JournalDatabase database) {
     return database.pluginConfig();
   }
 
   /** Hosts {@code types} in {@code system}, and binds the system's journal to {@code database}. */
+  @InternalApi
   public static Entities on(
       ActorSystem<?> system,
       JournalDatabase database,
@@ -226,6 +228,7 @@ public final class Entities {
    * @throws IllegalArgumentException if two types have the same name
    * @throws IncompatibleDataException if a compacted entity needs a migration that its type lacks
    */
+  @InternalApi
   public Entities(
       ActorSystem<?> system,
       NodeParts parts,
@@ -679,6 +682,7 @@ public final class Entities {
    * Returns the hash of the entity's local state, or empty if its type has no {@linkplain
    * EntityType#states state codec}. Loads the entity.
    */
+  @InternalApi
   public CompletionStage<Optional<StateHash>> stateHash(EntityType<?, ?, ?> type, String id) {
     requireHosted(type);
     return EntityPlacement.staged(() -> placement.at(id).stateHash(type, id));
@@ -724,6 +728,7 @@ public final class Entities {
   }
 
   /** Returns the pending commands and reads, for the node's admission control. */
+  @InternalApi
   public Backlog backlog() {
     return placement.backlog();
   }
@@ -733,6 +738,7 @@ public final class Entities {
    *
    * @throws IllegalStateException if the entities span several partitions
    */
+  @InternalApi
   public Replication.EntitySide side() {
     return own().side();
   }

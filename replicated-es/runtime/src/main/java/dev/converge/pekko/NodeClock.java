@@ -2,6 +2,7 @@ package dev.converge.pekko;
 
 import dev.converge.crdt.clock.HybridLogicalClock;
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.replica.clock.ClockLimit;
 import dev.converge.replica.clock.ClockVote;
 import dev.converge.replica.clock.HybridClock;
@@ -80,11 +81,13 @@ public final class NodeClock implements HybridClock {
   }
 
   @Override
+  @InternalApi
   public ClockVote vote() {
     return limited.votes.get();
   }
 
   @Override
+  @InternalApi
   public void voteBy(Supplier<ClockVote> votes) {
     this.votes = votes;
   }
@@ -95,11 +98,13 @@ public final class NodeClock implements HybridClock {
   }
 
   @Override
+  @InternalApi
   public ClockLimit limit() {
     return limited.limit;
   }
 
   @Override
+  @InternalApi
   public void limit(ClockLimit next) {
     limit = next;
     if (next.verdict() != ClockLimit.Verdict.COMPARING) {

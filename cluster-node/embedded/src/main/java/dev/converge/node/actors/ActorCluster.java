@@ -3,6 +3,7 @@ package dev.converge.node.actors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.node.config.internal.PekkoManifests;
 import dev.converge.node.members.ClusterView.MemberView;
 import dev.converge.replica.PeerQuestions;
@@ -98,6 +99,7 @@ public final class ActorCluster implements AutoCloseable {
    * @param program called with each new actor system before it joins
    * @param ended completed with the error that terminates the background thread
    */
+  @InternalApi
   public static ActorCluster start(
       String node,
       PeerQuestions peers,
@@ -109,6 +111,7 @@ public final class ActorCluster implements AutoCloseable {
   }
 
   /** Works like the other {@code start}, and loads classes and defaults with {@code loader}. */
+  @InternalApi
   public static ActorCluster start(
       String node,
       PeerQuestions peers,
@@ -157,6 +160,7 @@ public final class ActorCluster implements AutoCloseable {
   }
 
   /** Returns the members of the Pekko cluster by node name; none before this node has joined. */
+  @InternalApi
   public List<MemberView> members() {
     Cluster cluster = cluster();
     if (cluster.isTerminated()) {

@@ -1,5 +1,6 @@
 package dev.converge.node.config;
 
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.node.config.internal.LowestClients;
 import dev.converge.node.config.internal.Section;
 import java.util.List;
@@ -29,7 +30,7 @@ public record EdgeConfig(
     List<String> enrollers,
     TelemetryConfig telemetry,
     Optional<MqttConfig> mqtt,
-    LowestClients lowestClients) {
+    @InternalApi LowestClients lowestClients) {
   /** The defaults of {@code reference-converge.conf}. */
   public static final EdgeConfig DEFAULT = new EdgeConfig(true, 500, 256 << 10);
 

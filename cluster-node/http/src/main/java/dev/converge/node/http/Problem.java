@@ -238,11 +238,12 @@ public final class Problem extends RuntimeException {
       case FeedGoneException _, HistoryGivenUpException _ ->
           new Problem(ProblemType.GONE, String.valueOf(e.getMessage()));
       // No Retry-After: it fails here until it is repaired. Another node can serve it.
-      case EntityDamagedException _ -> new Problem(
-            ProblemType.DAMAGED,
-            e.getMessage()
-                + "; to repair it from the peers, run ./converge repair or POST to the"
-                + " entity's /repair route");
+      case EntityDamagedException _ ->
+          new Problem(
+              ProblemType.DAMAGED,
+              e.getMessage()
+                  + "; to repair it from the peers, run ./converge repair or POST to the"
+                  + " entity's /repair route");
       case FoldException _, UserCodeException _ -> {
         LOG.error("the code of an entity type failed", e);
         yield new Problem(ProblemType.CODE_FAILED, String.valueOf(e.getMessage()));

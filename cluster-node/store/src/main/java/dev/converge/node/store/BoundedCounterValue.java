@@ -68,6 +68,7 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
   }
 
   @Override
+  @InternalApi
   public Causal<DotFun<RightsRow>> causal() {
     return causal;
   }

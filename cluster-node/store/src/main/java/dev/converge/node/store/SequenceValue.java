@@ -105,6 +105,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   }
 
   @Override
+  @InternalApi
   public Causal<DotFun<SequencePart<S>>> causal() {
     return causal;
   }

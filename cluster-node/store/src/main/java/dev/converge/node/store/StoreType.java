@@ -26,6 +26,7 @@ import dev.converge.crdt.causal.DotStore;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.crdt.sequence.RGA;
 import dev.converge.crdt.sequence.Text;
 import dev.converge.entity.internal.json.Form;
@@ -417,6 +418,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
    * Returns the JSON representation of a value, generated lazily as it is read. O(1), or O(parts)
    * for a sequence.
    */
+  @InternalApi
   public LazyJson lazyJson(V value) {
     return json.apply(value);
   }
@@ -427,6 +429,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
   }
 
   /** Returns the operations by name, in declaration order, each with the fields that it accepts. */
+  @InternalApi
   public Map<String, Form> operations() {
     Map<String, Form> forms = new LinkedHashMap<>();
     operations.forEach((name, reader) -> forms.put(name, Form.of(reader::read)));

@@ -3,6 +3,7 @@ package dev.converge.edge.android;
 import android.content.Context;
 import android.os.SystemClock;
 import android.security.NetworkSecurityPolicy;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.Platform;
 import dev.converge.edge.client.internal.store.SqlDatabase;
@@ -24,6 +25,7 @@ public final class AndroidPlatform implements Platform {
   }
 
   @Override
+  @InternalApi
   public SqlDatabase openDatabase(File file) {
     return new AndroidDatabase(file);
   }

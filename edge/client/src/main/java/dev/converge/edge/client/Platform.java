@@ -1,5 +1,6 @@
 package dev.converge.edge.client;
 
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.edge.client.internal.store.JdbcDatabase;
 import dev.converge.edge.client.internal.store.SqlDatabase;
 import java.io.File;
@@ -11,6 +12,7 @@ public interface Platform {
   Platform JVM = JdbcDatabase::new;
 
   /** Opens or creates an SQLite database file. */
+  @InternalApi
   SqlDatabase openDatabase(File file);
 
   /**

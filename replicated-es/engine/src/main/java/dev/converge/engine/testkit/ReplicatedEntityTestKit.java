@@ -5,6 +5,7 @@ import static dev.converge.crdt.internal.Backports.listOf;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.Folded;
@@ -78,6 +79,7 @@ public final class ReplicatedEntityTestKit<S, E, C> {
    * @param commands the command handler; {@link #create(EntityModel, String...)} needs none
    * @param replicas the replica names, at least one
    */
+  @InternalApi
   public static <S, E, C> ReplicatedEntityTestKit<S, E, C> create(
       EntityModel<S, E> model, CommandHandler<S, E, C> commands, String... replicas) {
     if (replicas.length == 0) {

@@ -1,5 +1,6 @@
 package dev.converge.pekko.migration;
 
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.replica.migration.JdbcOldEvents;
 
 /**
@@ -13,6 +14,7 @@ import dev.converge.replica.migration.JdbcOldEvents;
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record OldPayload(int serializer, String manifest, byte[] bytes) {
   /** Returns a reader that leaves payloads undecoded. */
+  @InternalApi
   public static JdbcOldEvents.PayloadReader reader() {
     return OldPayload::new;
   }

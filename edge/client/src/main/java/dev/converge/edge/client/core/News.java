@@ -1,5 +1,6 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.edge.client.internal.core.Input;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.internal.EntityState;
@@ -55,7 +56,7 @@ public sealed interface News {
   record Stopped(Frame.Problem problem) implements News {}
 
   /** The response to {@link Input.Read}: either a state or an error. */
-  record Answered(long ask, @Nullable EntityState state, @Nullable String problem)
+  record Answered(long ask, @InternalApi @Nullable EntityState state, @Nullable String problem)
       implements News {}
 
   /** The other members of a presence room. The list is empty while the device is disconnected. */

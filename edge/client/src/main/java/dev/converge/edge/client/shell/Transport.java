@@ -1,5 +1,6 @@
 package dev.converge.edge.client.shell;
 
+import dev.converge.crdt.internal.InternalApi;
 import dev.converge.edge.protocol.Frame;
 import java.util.List;
 
@@ -20,6 +21,7 @@ public interface Transport extends AutoCloseable {
     void opened(long link);
 
     /** Called when a message has been received. */
+    @InternalApi
     void received(long link, List<Frame> message);
 
     /** Called while a long message is still arriving, to extend the response timeout. */
@@ -51,6 +53,7 @@ public interface Transport extends AutoCloseable {
   void open(long link, long gateway, Listener listener);
 
   /** Sends a message over an open connection. */
+  @InternalApi
   void send(long link, List<Frame> message);
 
   /**
