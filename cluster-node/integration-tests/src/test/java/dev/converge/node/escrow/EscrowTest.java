@@ -23,9 +23,12 @@ import dev.converge.node.testkit.ClusterTestKit;
 import dev.converge.pekko.EntityType;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -251,7 +254,25 @@ class EscrowTest {
   }
 
   @Test
-  void soDoesARetryThatWaitsForItsFirstAttempt() {
+  void theSalesOfABulkRequestKeepTheirOrderWhenTheShareRunsOut() {
+    shop.stock("row", 90);
+    cluster.delay(Duration.ofMillis(40));
+    String take = "{'id':'row','body':{'command':'take','amount':%s}}";
+    List<Integer> amounts = new ArrayList<>(Collections.nCopies(20, 1));
+    amounts.addAll(List.of(68, 1, 2, 1, 1));
+    String commands =
+        amounts.stream()
+            .map(take::formatted)
+            .collect(Collectors.joining(",", "{'commands':[", "]}"));
+    JsonNode results = shop.post(2, "/v1/entities/escrow", commands).body().path("results");
+    assertThat(results)
+        .map(it -> it.has("state") ? it.at("/state/sold").asText() : it.path("code").asText())
+        .startsWith("1", "2", "3")
+        .endsWith("19", "20", "88", "89", "sold-out", "90", "sold-out");
+  }
+
+  @Test
+  void aRetryThatWaitsForItsFirstAttemptHoldsBackTheLaterCommands() {
     cluster.delay(Duration.ofMillis(40));
     String commands =
         """

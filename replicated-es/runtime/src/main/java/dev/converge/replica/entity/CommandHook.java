@@ -1,5 +1,6 @@
 package dev.converge.replica.entity;
 
+import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.RunOptions;
 import dev.converge.replica.wire.LogRow;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,9 @@ public interface CommandHook {
    * @param isCovered tests a position in the batch; a single command has position 0
    */
   <T> CompletionStage<T> around(IntPredicate isCovered, Function<Call, CompletionStage<T>> attempt);
+
+  /** Returns a test of whether a command would end in its first attempt, if it ran on a state. */
+  Predicate<EntityAnswer<?>> runsAtOnce(Object command);
 
   /** Signals that the runtime accepts work. */
   void start();

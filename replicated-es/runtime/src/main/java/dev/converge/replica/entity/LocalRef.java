@@ -222,6 +222,10 @@ public final class LocalRef<C, E, S>
   @Override
   public CompletionStage<EntityAnswer<S>> runIf(
       Predicate<EntityAnswer<S>> condition, C command, RunOptions options) {
+    CommandHook hook = runtime.commandHook();
+    if (condition instanceof CommandRow.Step<S> step && hook != null && hook.covers(type)) {
+      step.runsAtOnce = hook.runsAtOnce(command);
+    }
     Predicate<EntityAnswer<?>> test = present -> condition.test(typed(present));
     WriteLevel level = options.level();
     if (type.isLinearizable()

@@ -1,6 +1,7 @@
 package dev.converge.replica.escrow;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.internal.membership.ReplicaSet;
 import dev.converge.entity.internal.escrow.Distribution;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -89,6 +91,22 @@ public final class Escrows implements CommandHook {
   public <T> CompletionStage<T> around(
       IntPredicate isCovered, Function<Call, CompletionStage<T>> attempt) {
     return Sale.run(this, isCovered, attempt::apply);
+  }
+
+  @Override
+  public Predicate<EntityAnswer<?>> runsAtOnce(Object command) {
+    if (!(command instanceof EscrowCommand.Take take)) {
+      return _ -> command instanceof EscrowCommand.Add || command instanceof EscrowCommand.Return;
+    }
+    // The command gets this final time or a later one, at which no fewer units can be sold.
+    long finalTime = finalTime();
+    return entity ->
+        distribution(entity.state(), entity.version(), finalTime).canSell(take.amount());
+  }
+
+  private Distribution distribution(Object state, VersionVector version, long finalTime) {
+    ReplicaId self = runtime.self();
+    return Distribution.of((EscrowState) state, version, holder(self), self.name(), finalTime);
   }
 
   @Override
@@ -205,7 +223,6 @@ public final class Escrows implements CommandHook {
   /** Reads an entity as this node sees it. */
   CompletionStage<Distribution> view(String id) {
     long finalTime = finalTime();
-    ReplicaId self = runtime.self();
     CompletableFuture<Distribution> view = new CompletableFuture<>();
     runtime
         .coldReads()
@@ -213,14 +230,7 @@ public final class Escrows implements CommandHook {
             type,
             type.key(id),
             new EntityMsg.Query<>(
-                live ->
-                    Distribution.of(
-                        (EscrowState) live.state(),
-                        live.version(),
-                        holder(self),
-                        self.name(),
-                        finalTime),
-                view));
+                live -> distribution(live.state(), live.version(), finalTime), view));
     return Timeouts.within(runtime.settings().askTimeout(), view);
   }
 

@@ -120,7 +120,7 @@ final class Rounds {
   /** Returns how many sessions may start now. */
   private int room(long now) {
     if (probe.isDone()) {
-      limit = Math.clamp(2 * limit, SMALLEST, LARGEST);
+      limit = Math.clamp(2L * limit, SMALLEST, LARGEST);
       probe = delivered.get();
       probedAt = now;
     } else if (now - probedAt > MAX_LAG) {

@@ -34,6 +34,7 @@ import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.WriteLevel;
 import dev.converge.pekko.WriteLevelNotReachedException;
+import dev.converge.replica.entity.CommandRow;
 import dev.converge.replica.entity.command.IssuedKey;
 import dev.converge.replica.entity.command.SessionRef;
 import dev.converge.replica.threads.Failures;
@@ -283,6 +284,7 @@ final class EntityWrites {
                             type,
                             execution,
                             guarded,
+                            null,
                             new PageBudget(),
                             "command " + i,
                             commands.get(i))))
@@ -308,6 +310,7 @@ final class EntityWrites {
     // Others wait for rows or replicas before they reach the entity, and could be reordered.
     boolean isPipelined = isLocal && !RuleCheck.applies(call) && pipelines.tryAcquire();
     Map<String, Pipeline> byId = new HashMap<>();
+    Map<String, CommandRow> rows = new HashMap<>();
     Map<String, Boolean> isOnlyCommand = new HashMap<>(2 * commands.size());
     for (JsonNode each : commands) {
       isOnlyCommand.merge(each.path("id").asText(), true, (_, _) -> false);
@@ -326,7 +329,8 @@ final class EntityWrites {
       String entity = each.path("id").asText();
       if (isOnlyCommand.getOrDefault(entity, false)) {
         GuardedWrites writes = commands.size() >= MIN_BULK ? inBulk : guarded;
-        results.add(one(call, type, execution, writes, budget, where, each).toCompletableFuture());
+        results.add(
+            one(call, type, execution, writes, null, budget, where, each).toCompletableFuture());
         continue;
       }
       Pipeline pipeline =
@@ -336,26 +340,24 @@ final class EntityWrites {
       if (isQueued) {
         entities.backlog().add(1);
       }
+      // A sale waits for units outside its entity's queue, where the next command would pass it. So
+      // does the retry with an issued key, for its first attempt.
+      CommandRow row =
+          isPipelined && Escrow.is(type.type())
+              ? rows.computeIfAbsent(entity, _ -> new CommandRow())
+              : null;
       results.add(
           pipeline.add(
-              mayWait(type, each),
+              IssuedKey.mayBeIn(each.path("key").asText()),
               Context.current()
                   .wrapSupplier(() -> {
                     if (isQueued) {
                       entities.backlog().handOver(1);
                     }
-                    return one(call, type, execution, guarded, budget, where, each);
+                    return one(call, type, execution, guarded, row, budget, where, each);
                   })));
     }
     return all(results).whenComplete((_, _) -> pipelines.release(isPipelined ? 1 : 0));
-  }
-
-  /**
-   * Returns whether a command may wait outside its entity's queue, where the next would pass it: a
-   * sale for units, or the retry with an issued key for its first attempt.
-   */
-  private static boolean mayWait(HostedType<?, ?, ?> type, JsonNode command) {
-    return Escrow.is(type.type()) || IssuedKey.mayBeIn(command.path("key").asText());
   }
 
   private <C, E, S> CompletionStage<Done> one(
@@ -363,6 +365,7 @@ final class EntityWrites {
       HostedType<C, E, S> type,
       Execution execution,
       GuardedWrites writes,
+      @Nullable CommandRow row,
       PageBudget budget,
       String where,
       JsonNode node) {
@@ -392,9 +395,11 @@ final class EntityWrites {
               id,
               options,
               (ref, with) ->
-                  outcome == null
-                      ? execution.runPlain(ref, command, with)
-                      : execution.run(ref, given -> ref.runIf(outcome, command, given), with));
+                  row != null
+                      ? row.run(ref, command, outcome, with)
+                      : outcome == null
+                          ? execution.runPlain(ref, command, with)
+                          : execution.run(ref, given -> ref.runIf(outcome, command, given), with));
     } catch (RuntimeException e) {
       written = CompletableFuture.failedFuture(e);
     }
