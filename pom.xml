@@ -104,7 +104,7 @@
     <postgresql.version>42.7.15</postgresql.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <nimbus.version>11.0</nimbus.version>
-    <cel.version>0.16.0</cel.version>
+    <cel.version>0.15.0</cel.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <!-- If an update changes a filter, increase Words.VERSION. -->
     <lucene.version>10.6.1</lucene.version>
