@@ -71,6 +71,7 @@ final class ApiBoundary {
     api.checkSignatures();
     api.checkRemovals();
     api.checkRecords();
+    api.checkChangedTypes();
     System.out.println(String.join(";", api.exclusions()));
     api.problems.forEach(problem -> System.err.println("api: " + problem));
     System.exit(api.problems.isEmpty() ? 0 : 1);
@@ -122,6 +123,19 @@ final class ApiBoundary {
     }
   }
 
+  /** The comparison leaves these out as a whole. */
+  private void checkChangedTypes() {
+    Set<String> excluded = exclusions();
+    for (String name : current.linesAfter("removed ").stream().filter(current::isApi).toList()) {
+      List<String> present = members(current, name).stream().map(Member::name).toList();
+      members(released, name).stream()
+          .map(Member::name)
+          .filter(it -> !present.contains(it) && !excluded.contains(it))
+          .filter(it -> !it.matches(".*#(equals|hashCode)\\(.*"))
+          .forEach(it -> problems.add(it + " is gone; restore it, or record it as removed"));
+    }
+  }
+
   /** Returns what is recorded as removed, and what was internal in the release or is so now. */
   private Set<String> exclusions() {
     Set<String> all = new TreeSet<>(current.linesAfter("removed "));
@@ -139,6 +153,9 @@ final class ApiBoundary {
         if (member.isInternal || !member.types.stream().allMatch(current::isApi)) {
           all.add(member.name);
         }
+      }
+      if (current.isApi(name)) {
+        members(current, name).stream().filter(Member::isInternal).forEach(it -> all.add(it.name));
       }
     }
     return all;

@@ -2,7 +2,6 @@ package dev.converge.node.cli;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import com.typesafe.config.Config;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.RunningNode;
 import dev.converge.node.lifecycle.StartupException;
@@ -33,7 +32,7 @@ public final class FakeNode implements RunningNode {
     this.hangs = hangs;
   }
 
-  public static FakeNode start(NodeConfig config, Config raw) throws StartupException {
+  public static FakeNode start(NodeConfig config) throws StartupException {
     if (raw.hasPath("fake.fails")) {
       throw new StartupException(raw.getString("fake.fails"));
     }
