@@ -33,6 +33,7 @@ public final class FakeNode implements RunningNode {
   }
 
   public static FakeNode start(NodeConfig config) throws StartupException {
+    var raw = config.settings();
     if (raw.hasPath("fake.fails")) {
       throw new StartupException(raw.getString("fake.fails"));
     }

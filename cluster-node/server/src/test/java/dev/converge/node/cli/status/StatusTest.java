@@ -2,7 +2,6 @@ package dev.converge.node.cli.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import dev.converge.node.cli.FakeNode;
 import dev.converge.node.cli.common.Addresses;
 import dev.converge.node.cli.status.NodeView.Member;
@@ -99,7 +98,7 @@ class StatusTest {
             .peers(List.of(new Peer("node-2", remote, http)))
             .maxBodyBytes(1024)
             .build();
-    FakeNode node = FakeNode.start(config, ConfigFactory.empty());
+    FakeNode node = FakeNode.start(config);
     try {
       URI there = URI.create("http://" + http);
       URI nowhere = URI.create("http://127.0.0.1:" + Loopback.port());
