@@ -81,7 +81,7 @@ export const WORKLOADS = {
     connections: 8,
     ids: 1_000,
     converge: { path: '/v1/entities/counter', body: { commands: hundred({ id: 'c#', body: increment }) } },
-    etcd: { path: '/v3/kv/txn', body: { success: hundred({ requestPut: pair('YnVs##') }) } },
+    etcd: { path: '/v3/kv/txn', body: { success: hundred({ requestPut: pair('YnVs###') }) } },
   },
   'bulk-escrow': {
     connections: 8,
