@@ -91,7 +91,8 @@ async function warmUp(sides) {
       // Only its Java client needs more than one turn.
       const isEtcd = side.kind === 'etcd';
       if (!isEtcd || turn < rows.length || row === 'baskets') {
-        await side.load(row, isEtcd ? ETCD_WARM_SECONDS : WARM_TURN_SECONDS);
+        // A cold node may shed load.
+        await side.load(row, isEtcd ? ETCD_WARM_SECONDS : WARM_TURN_SECONDS).catch(console.error);
       }
     }
   }
@@ -100,12 +101,20 @@ async function warmUp(sides) {
 /** Returns each side's turns. The order alternates, so that a drift in speed favors none. @param {Side[]} sides @param {string} row */
 async function measure(sides, row) {
   const turns = new Map(sides.map((side) => [side, /** @type {Turn[]} */ ([])]));
+  const failed = new Set();
   for (let round = 0; round < Number(options.turns); round++) {
     for (const side of round % 2 ? sides.toReversed() : sides) {
-      if (side.has(row)) turns.get(side)?.push(await side.turn(row, Number(options.seconds)));
+      if (!side.has(row) || failed.has(side)) continue;
+      try {
+        turns.get(side)?.push(await side.turn(row, Number(options.seconds)));
+      } catch (error) {
+        console.error(`The side ${names[sides.indexOf(side)]} is left out of this row.`, error);
+        failed.add(side);
+        process.exitCode = 1;
+      }
     }
   }
-  return [...turns.values()];
+  return sides.map((side) => (failed.has(side) ? [] : (turns.get(side) ?? [])));
 }
 
 async function measureWarm() {
