@@ -36,7 +36,7 @@ export async function run(benchmark) {
     }
     await end(1);
   }
-  await end(0);
+  await end(process.exitCode ?? 0);
 }
 
 export async function stopAll() {
