@@ -131,7 +131,10 @@ public final class FinalWrite<C, E, S> {
         runtime.readOld(
             type,
             key,
-            storage -> runtime.oldEvents().find(storage, Set.copyOf(released), true, newer.gone()));
+            storage ->
+                runtime
+                    .oldEvents()
+                    .find(storage, Set.copyOf(released), List.of(), true, newer.gone()));
     if (older.size() < released.size()) {
       throw new EntityUnavailableException(
           "its events have been compacted (converge.entities.retention), so read the entity instead",

@@ -15,6 +15,7 @@ import dev.converge.replica.entity.command.LiveEntity;
 import dev.converge.replica.entity.storage.HistoryFold.Position;
 import dev.converge.replica.entity.storage.OldEvents;
 import dev.converge.replica.entity.storage.PastEvent;
+import dev.converge.replica.wire.LogRow;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -29,9 +30,16 @@ import org.jspecify.annotations.Nullable;
 /** A look-up of event outcomes, from the live entity or else from the journal. */
 public final class Outcomes {
   private final EntityRuntime runtime;
+  private final List<LogRow> atHand;
 
   public Outcomes(EntityRuntime runtime) {
+    this(runtime, List.of());
+  }
+
+  /** Creates a look-up in one entity, some of whose rows the caller has just read. */
+  public Outcomes(EntityRuntime runtime, List<LogRow> atHand) {
     this.runtime = runtime;
+    this.atHand = atHand;
   }
 
   /**
@@ -93,7 +101,7 @@ public final class Outcomes {
       ColdReads.Entity<?, E, S> cold, Set<Dot> dots, boolean needsStates) {
     OldEvents.Unloaded<S, E> lookUp =
         runtime.oldEvents().unloaded(cold.storage(), dots, needsStates);
-    List<PastEvent<S, E>> stored = lookUp.stored();
+    List<PastEvent<S, E>> stored = lookUp.stored(atHand);
     if (stored.size() == dots.size()) {
       return new InMemory<>(
           with(stored, Outcomes.<E, S>empty(0)), Set.of(), Position.of(VersionVector.empty()));
@@ -174,7 +182,9 @@ public final class Outcomes {
               type,
               key,
               storage ->
-                  runtime.oldEvents().find(storage, live.others(), needsStates, live.gone()));
+                  runtime
+                      .oldEvents()
+                      .find(storage, live.others(), atHand, needsStates, live.gone()));
       return with(old, live.known());
     } catch (EntityUnavailableException
         | EntityDamagedException

@@ -18,6 +18,7 @@ import dev.converge.replica.feed.rows.WholeBatches;
 import dev.converge.replica.threads.Failures;
 import dev.converge.replica.wire.EventRecordCodec;
 import dev.converge.replica.wire.LogEntry;
+import dev.converge.replica.wire.LogRow;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -93,15 +94,17 @@ public final class FeedPageReader implements FinalFeed.Pages {
   /** Looks at each entity once. The results never fail. */
   private static Map<EntityKey, CompletableFuture<Lookup>> lookUp(
       List<Wanted> wanted, Function<String, FeedReplica> replicaOf, boolean needsStates) {
-    Map<EntityKey, List<Dot>> dots = new LinkedHashMap<>();
+    Map<EntityKey, List<Wanted>> byEntity = new LinkedHashMap<>();
     for (Wanted one : wanted) {
-      dots.computeIfAbsent(one.entity(), _ -> new ArrayList<>()).add(one.record().dot());
+      byEntity.computeIfAbsent(one.entity(), _ -> new ArrayList<>()).add(one);
     }
     Map<String, CompletionStage<Boolean>> elsewhere = new HashMap<>();
     Map<EntityKey, CompletableFuture<Lookup>> lookups = new HashMap<>();
     FeedPageBudget budget = new FeedPageBudget(needsStates, FeedPageBudget.timer());
     Set<EntityKey> required = FeedPageBudget.required(wanted);
-    dots.forEach((entity, events) -> {
+    byEntity.forEach((entity, its) -> {
+      List<Dot> events = its.stream().map(one -> one.record().dot()).toList();
+      List<LogRow> rows = its.stream().map(one -> one.row().row()).toList();
       String key = Keys.key(entity.type(), entity.id());
       FeedReplica replica = replicaOf.apply(entity.id());
       CompletionStage<Lookup> lookup =
@@ -111,7 +114,7 @@ public final class FeedPageReader implements FinalFeed.Pages {
                   .thenApply(NotHosted::new)
               : budget.lookUp(
                   required.contains(entity),
-                  () -> replica.lookUp(entity.type(), key, events, needsStates));
+                  () -> replica.lookUp(entity.type(), key, events, rows, needsStates));
       CompletableFuture<Lookup> result =
           lookup
               .exceptionally(error -> new Failed(Failures.cause(error)))

@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.replica.entity.FinalStates;
 import dev.converge.replica.feed.FeedPageBuilder.Lookup;
+import dev.converge.replica.wire.LogRow;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -17,8 +18,13 @@ public interface FeedReplica {
 
   HybridTimestamp finalTime();
 
-  /** Folds an entity of a hosted type, and returns the outcomes of these events. */
-  CompletionStage<Lookup> lookUp(String type, String key, List<Dot> events, boolean needsStates);
+  /**
+   * Folds an entity of a hosted type, and returns the outcomes of these events.
+   *
+   * @param atHand their rows, if the caller has read them from this replica
+   */
+  CompletionStage<Lookup> lookUp(
+      String type, String key, List<Dot> events, List<LogRow> atHand, boolean needsStates);
 
   /** Returns the result of a lookup, unless the entity is erased by now. */
   CompletionStage<Lookup> unlessErased(String key, Lookup found);

@@ -26,6 +26,7 @@ import dev.converge.replica.feed.rows.LowestFinalTime;
 import dev.converge.replica.feed.rows.MergedRows;
 import dev.converge.replica.feed.rows.ShortCursors;
 import dev.converge.replica.replication.ReplicaState.Frontier;
+import dev.converge.replica.wire.LogRow;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,7 +42,7 @@ public final class ReplicaFeed implements FeedSource, FeedReplica, LowestFinalTi
   private final NodeParts parts;
   private final Map<String, EntityType<?, ?, ?>> types;
   private final EntityRuntime hosting;
-  private final Outcomes outcomes;
+
   private final EntityMaintenance care;
   private final FinalRows rows;
   private final Executor blocking;
@@ -64,7 +65,7 @@ public final class ReplicaFeed implements FeedSource, FeedReplica, LowestFinalTi
     this.care = care;
     this.types = types;
     this.hosting = hosting;
-    this.outcomes = new Outcomes(hosting);
+
     this.rows = new FinalRows(parts.log(), parts.rows());
     this.index = EventIndex.of(parts.log(), parts.rows());
     this.blocking = hosting.blocking();
@@ -207,17 +208,21 @@ public final class ReplicaFeed implements FeedSource, FeedReplica, LowestFinalTi
 
   @Override
   public CompletionStage<Lookup> lookUp(
-      String type, String key, List<Dot> events, boolean needsStates) {
+      String type, String key, List<Dot> events, List<LogRow> atHand, boolean needsStates) {
     EntityType<?, ?, ?> hosted = Objects.requireNonNull(types.get(type));
-    return known(hosted, key, events, needsStates)
+    return known(new Outcomes(hosting, atHand), hosted, key, events, needsStates)
         .<Lookup>thenApply(known -> {
           requireConfirmed();
           return known;
         });
   }
 
-  private <C, E, S> CompletionStage<Known> known(
-      EntityType<C, E, S> type, String key, List<Dot> events, boolean needsStates) {
+  private static <C, E, S> CompletionStage<Known> known(
+      Outcomes outcomes,
+      EntityType<C, E, S> type,
+      String key,
+      List<Dot> events,
+      boolean needsStates) {
     if (needsStates) {
       return outcomes
           .withStates(type, key, events)

@@ -240,7 +240,7 @@ final class FeedServices {
     String type = calls.wire(Keys.typeOf(events.key())).type().name(); // fails if it is not hosted
     return member
         .feed()
-        .lookUp(type, events.key(), events.dots(), events.needsStates())
+        .lookUp(type, events.key(), events.dots(), List.of(), events.needsStates())
         .handle((found, error) -> {
           if (member.feed().isErased(events.key())) {
             return Optional.empty();

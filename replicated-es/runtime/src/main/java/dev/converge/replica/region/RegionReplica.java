@@ -231,7 +231,7 @@ final class RegionReplica implements FeedReplica, FeedPartition {
 
   @Override
   public CompletionStage<Lookup> lookUp(
-      String type, String key, List<Dot> events, boolean needsStates) {
+      String type, String key, List<Dot> events, List<LogRow> atHand, boolean needsStates) {
     return read(lookUps, new Events(key, events, needsStates))
         .thenApply(found -> found.isPresent() ? found.get() : new Gone());
   }

@@ -9,6 +9,7 @@ import dev.converge.replica.entity.memory.FoldLimits;
 import dev.converge.replica.entity.storage.HistoryFold.Position;
 import dev.converge.replica.journal.history.HistoryMark;
 import dev.converge.replica.snapshot.CheckpointStore;
+import dev.converge.replica.wire.LogRow;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -56,17 +57,24 @@ public final class OldEvents {
   /**
    * Returns those of the events that the journal still has, in the total order.
    *
+   * @param atHand any of their rows that the caller has just read
    * @param gone the end of what has left memory
    */
   public <S, E> List<PastEvent<S, E>> find(
-      EntityStorage<S, E> storage, Set<Dot> dots, boolean needsStates, Position gone) {
+      EntityStorage<S, E> storage,
+      Set<Dot> dots,
+      List<LogRow> atHand,
+      boolean needsStates,
+      Position gone) {
     return inTurn(
         storage.key(),
         () -> {
           ResultStore.View results = store.open(storage, gone.dots());
           ReaderStates.Of<S> previous = previous(storage, results, needsStates);
           List<PastEvent<S, E>> found =
-              new ResultReader<>(storage, results, gone.finalTime()).events(dots, previous);
+              new ResultReader<>(storage, results, gone.finalTime())
+                  .having(atHand)
+                  .events(dots, previous);
           if (found.size() < dots.size()) {
             Set<Dot> left = new HashSet<>(dots);
             found.forEach(one -> left.remove(one.outcome().dot()));
@@ -132,8 +140,9 @@ public final class OldEvents {
     }
 
     /** Returns those of the events whose results are stored. */
-    public List<PastEvent<S, E>> stored() {
+    public List<PastEvent<S, E>> stored(List<LogRow> atHand) {
       return new ResultReader<>(storage, results, HybridTimestamp.ZERO)
+          .having(atHand)
           .events(dots, previous(storage, results, needsStates));
     }
 

@@ -44,6 +44,7 @@ final class ResultReader<S, E> {
   private final ResultStore.View results;
   private final HybridTimestamp finalTime;
   private final List<PastEvent<S, E>> found = new ArrayList<>();
+  private List<LogRow> atHand = List.of();
   private long bytesRead;
   private boolean readsStates = true;
 
@@ -51,6 +52,12 @@ final class ResultReader<S, E> {
     this.storage = storage;
     this.results = results;
     this.finalTime = finalTime;
+  }
+
+  /** Spares reading rows of the entity that the caller has just read. */
+  ResultReader<S, E> having(List<LogRow> rows) {
+    atHand = rows;
+    return this;
   }
 
   /** Returns the decoded size of the payloads that were read. */
@@ -113,13 +120,13 @@ final class ResultReader<S, E> {
   }
 
   /**
-   * Searches by index, beginning with the last block. Interpolation then finds the event of a
-   * single writer at once, and bisection bounds the other cases.
+   * Searches by index. The first probe finds the event of a single writer, or the only block.
+   * Interpolation then suits writers that take turns, and bisection bounds the other cases.
    */
   private @Nullable ResultBlock blockOf(Dot dot) {
     long low = dot.sequence() - 1;
     long high = ResultSql.END;
-    long probe = high;
+    long probe = low < ResultWriter.BLOCK ? high : low;
     for (int step = 0; low <= high; step++) {
       ResultBlock block = results.floor(probe);
       long reached = block == null ? 0 : block.after().get(dot.replica());
@@ -130,10 +137,11 @@ final class ResultReader<S, E> {
       } else {
         return block;
       }
-      probe =
-          block != null && reached > 0 && step < INTERPOLATIONS
-              ? Math.max(low, Math.min(high, (dot.sequence() - 1) * block.end() / reached))
-              : (low + high) >>> 1;
+      if (block != null && reached > 0 && step < INTERPOLATIONS) {
+        probe = Math.max(low, Math.min(high, (dot.sequence() - 1) * block.end() / reached));
+      } else {
+        probe = high == ResultSql.END ? high : (low + high) >>> 1;
+      }
     }
     return null;
   }
@@ -240,6 +248,14 @@ final class ResultReader<S, E> {
     return !state.isOpaque();
   }
 
+  private List<LogRow> rowsAt(long[] positions) {
+    List<LogRow> known =
+        atHand.stream().filter(row -> Arrays.binarySearch(positions, row.position()) >= 0).toList();
+    return known.size() == positions.length
+        ? known
+        : storage.log().entityRowsAt(storage.key(), positions);
+  }
+
   private List<Folded<E>> outcomes(ResultBlock block, int[] offsets) {
     if (offsets.length == 0) {
       return List.of();
@@ -248,7 +264,7 @@ final class ResultReader<S, E> {
         Arrays.stream(offsets).mapToLong(i -> block.items().get(i).position()).sorted().toArray();
     Schema<E> schema = storage.kind().schema();
     Map<Dot, Schema.Read<E>> rows = new HashMap<>();
-    for (LogRow row : storage.log().entityRowsAt(storage.key(), positions)) {
+    for (LogRow row : rowsAt(positions)) {
       Schema.Read<E> read =
           schema.read(storage.key(), LoggedEvent.of(row, (LogEntry.Event) row.entry()));
       rows.put(read.record().dot(), read);

@@ -391,7 +391,7 @@ public final class HistoryNode {
       Dot dot = events.get(events.size() - 1).dot();
       from += events.size();
       assertShows(
-          old.find(archive, Set.of(dot), false, gone).get(0).outcome(),
+          old.find(archive, Set.of(dot), List.of(), false, gone).get(0).outcome(),
           naive.get(from - 1),
           gone.finalTime());
     }
@@ -406,7 +406,7 @@ public final class HistoryNode {
       readerStates.expire();
       Set<Dot> dots =
           new HashSet<>(List.of(naive.get(at).dot(), naive.get(random.nextInt(at + 1)).dot()));
-      var found = old.find(archive, dots, true, gone);
+      var found = old.find(archive, dots, List.of(), true, gone);
       assertThat(found)
           .extracting(one -> one.outcome().dot())
           .hasSameElementsAs(dots)

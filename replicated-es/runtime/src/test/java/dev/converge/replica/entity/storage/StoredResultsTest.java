@@ -112,6 +112,27 @@ class StoredResultsTest {
     assertThat(journal.rowsRead).isEqualTo(journal.rows.size() + 899);
   }
 
+  @Test
+  void the_rows_that_a_reader_has_are_not_read_again() {
+    Random random = new Random(1);
+    while (here.log.rows.size() < 300) {
+      write(here, random);
+    }
+    here.log.rows.forEach(journal::add);
+    List<Folded<Board.Event>> all = page(end(), 0, 300);
+    long before = journal.rowsRead;
+
+    for (int i = 0; i < 300; i++) {
+      var found =
+          old.find(storage(), Set.of(all.get(i).dot()), List.of(journal.rows.get(i)), false, end());
+      assertThat(found)
+          .map(PastEvent::outcome)
+          .map(Folded::event)
+          .containsExactly(all.get(i).event());
+    }
+    assertThat(journal.rowsRead).isEqualTo(before);
+  }
+
   /** Two nodes write beside each other; their rows come here by and by. */
   @Test
   void stored_results_say_what_the_whole_journal_says() {
@@ -163,7 +184,9 @@ class StoredResultsTest {
 
   /** Returns the outcome of an event of this node. */
   private Folded<Board.Event> outcome(long sequence) {
-    return old.find(storage(), Set.of(new Dot(here.self, sequence)), false, end()).get(0).outcome();
+    return old.find(storage(), Set.of(new Dot(here.self, sequence)), List.of(), false, end())
+        .get(0)
+        .outcome();
   }
 
   private static void pin(HistoryNode node, int notes) {
