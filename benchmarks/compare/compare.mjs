@@ -131,7 +131,12 @@ async function measureWarm() {
       if (turns.length === 0) continue;
       const [rate, cpu] = [ratios(all[0], turns, 'rate'), ratios(all[0], turns, 'cpu')];
       const medians = figures.map((figure) => shown(median(turns.map((turn) => turn[figure]))));
-      print([row, names[i], ...medians, ...[rate, cpu].map((it) => (i === 0 || it.length === 0 ? '' : withSpread(it)))]);
+      print([
+        row,
+        names[i],
+        ...medians,
+        ...[rate, cpu].map((it) => (i === 0 || it.length === 0 ? '' : withSpread(it))),
+      ]);
       if (names[i] !== 'etcd' && rate.length > 0 && hasLost(rate))
         losses.push(`${row} has ${withSpread(rate)} of its rate in ${names[i]}.`);
     }
