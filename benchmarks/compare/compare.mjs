@@ -128,7 +128,10 @@ async function measureWarm() {
   for (const row of rows) {
     const all = await measure(sides, row);
     for (const [i, turns] of all.entries()) {
-      if (turns.length === 0) continue;
+      if (turns.length === 0) {
+        if (sides[i].has(row)) losses.push(`${row} is not compared, because ${names[i]} has failed in it.`);
+        continue;
+      }
       const [rate, cpu] = [ratios(all[0], turns, 'rate'), ratios(all[0], turns, 'cpu')];
       const medians = figures.map((figure) => shown(median(turns.map((turn) => turn[figure]))));
       print([

@@ -31,10 +31,8 @@ const counter = { path: '/v1/entities/counter/c#', body: increment };
 const majority = { converge: { ...counter, path: `${counter.path}?write=majority` }, etcd: put };
 /** @param {object} fields */
 const patch = (fields) => ({ command: 'patch', fields });
-/** @param {object} each */
-const ten = (each) => Array(10).fill(each);
-/** @param {object} each */
-const hundred = (each) => Array(100).fill(each);
+/** @param {number} count @param {object} each */
+const times = (count, each) => Array(count).fill(each);
 const take = { command: 'take', amount: 1 };
 const stocked = { path: '/v1/entities/escrow/e#', body: { command: 'add', amount: 1e9 } };
 
@@ -64,8 +62,8 @@ export const WORKLOADS = {
   batches: {
     connections: 32,
     ids: 100_000_000,
-    converge: { path: '/v1/batch', body: { commands: ten({ type: 'counter', id: 'bank/##', body: increment }) } },
-    etcd: { path: '/v3/kv/txn', body: { success: ten({ requestPut: pair('YmFu#') }) } },
+    converge: { path: '/v1/batch', body: { commands: times(10, { type: 'counter', id: 'bank/##', body: increment }) } },
+    etcd: { path: '/v3/kv/txn', body: { success: times(10, { requestPut: pair('YmFu#') }) } },
   },
   escrows: {
     connections: 32,
@@ -80,13 +78,13 @@ export const WORKLOADS = {
   bulk: {
     connections: 8,
     ids: 1_000,
-    converge: { path: '/v1/entities/counter', body: { commands: hundred({ id: 'c#', body: increment }) } },
-    etcd: { path: '/v3/kv/txn', body: { success: hundred({ requestPut: pair('YnVs###') }) } },
+    converge: { path: '/v1/entities/counter', body: { commands: times(100, { id: 'c#', body: increment }) } },
+    etcd: { path: '/v3/kv/txn', body: { success: times(100, { requestPut: pair('YnVs###') }) } },
   },
   'bulk-escrow': {
     connections: 8,
     ids: 1,
-    converge: { path: '/v1/entities/escrow', body: { commands: hundred({ id: 'e#', body: take }) }, first: stocked },
+    converge: { path: '/v1/entities/escrow', body: { commands: times(100, { id: 'e#', body: take }) }, first: stocked },
   },
   leases: {
     connections: 32,

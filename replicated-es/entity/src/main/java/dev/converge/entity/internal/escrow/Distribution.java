@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which units one node gives away, and which it asks for. Only availability depends on
- * these decisions: a node gives only what it may spend. Pure; not part of the API.
+ * these decisions: a node gives only what it may spend. Pure.
  *
  * @param node the deciding node, as a holder
  * @param finalTime its final time, packed
