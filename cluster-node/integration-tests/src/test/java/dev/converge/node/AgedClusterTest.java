@@ -142,7 +142,7 @@ class AgedClusterTest {
                 TestPostgres.newDatabase(),
                 "postgres",
                 "",
-                DatabaseConfig.Durability.PROCESS),
+                DatabaseConfig.Durability.POWER),
         true);
     use();
     int first = syncCursor.length();

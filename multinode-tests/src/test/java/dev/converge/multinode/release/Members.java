@@ -159,7 +159,7 @@ final class Members {
         said.getString("url"),
         said.getString("user"),
         said.getString("password"),
-        Durability.PROCESS);
+        Durability.POWER);
   }
 
   /** Makes a node require the tokens of this file. */

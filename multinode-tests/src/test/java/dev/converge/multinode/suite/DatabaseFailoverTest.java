@@ -90,7 +90,7 @@ class DatabaseFailoverTest {
         url + "&currentSchema=" + schema,
         "postgres",
         "",
-        DatabaseConfig.Durability.PROCESS);
+        DatabaseConfig.Durability.POWER);
   }
 
   private static void run(String sql) throws SQLException {

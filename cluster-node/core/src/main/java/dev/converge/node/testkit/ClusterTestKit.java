@@ -73,7 +73,7 @@ public final class ClusterTestKit implements AutoCloseable {
     /**
      * Adds settings in the format of {@code node.conf}, such as document types. They override those
      * added earlier. The kit sets the names, addresses, peers and data directories itself. Unless
-     * the settings say otherwise, commits do not wait for the disk, and callers need no token.
+     * the settings say otherwise, callers need no token.
      */
     public Builder settings(String hocon) {
       return settings(ConfigFactory.parseString(hocon));

@@ -91,7 +91,7 @@ class AlarmCausesTest {
   }
 
   private void create(int size) {
-    cluster = new ClockedCluster(folder, size, clock, () -> NodeGroup.UNFLUSHED);
+    cluster = new ClockedCluster(folder, size, clock, () -> Lifecycle.UNFLUSHED);
     operator = new Operator(cluster);
   }
 

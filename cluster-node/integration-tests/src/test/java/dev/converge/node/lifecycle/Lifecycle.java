@@ -14,7 +14,6 @@ import dev.converge.node.lifecycle.TroubledDevice.Trouble;
 import dev.converge.node.testing.Desk;
 import dev.converge.node.testing.Requests.Response;
 import dev.converge.node.testing.Waits;
-import dev.converge.node.testkit.internal.NodeGroup;
 import dev.converge.replica.membership.loss.BootId;
 import dev.converge.replica.membership.suspension.Handover;
 import java.io.IOException;
@@ -39,6 +38,10 @@ import org.jspecify.annotations.Nullable;
  * show what the {@link Oracle} says. To cover a new feature, add a step to {@link #season}.
  */
 final class Lifecycle implements AutoCloseable {
+  /** The opt-out under which a reboot loses the last commits. */
+  static final DatabaseConfig UNFLUSHED =
+      new DatabaseConfig(DatabaseConfig.Kind.SQLITE, "", "", "", DatabaseConfig.Durability.PROCESS);
+
   /** Enough events for an entity to write a checkpoint when its node stops. */
   private static final int BURST = 110;
 
@@ -101,7 +104,7 @@ final class Lifecycle implements AutoCloseable {
     }
     this.accounts = new Accounts(folder);
     // Only a node that does not flush checks for lost commits after a reboot.
-    Supplier<DatabaseConfig> own = hasReboot ? () -> NodeGroup.UNFLUSHED : databases;
+    Supplier<DatabaseConfig> own = hasReboot ? () -> UNFLUSHED : databases;
     this.cluster = new ClockedCluster(folder, versions.length, clock, own, accounts);
     this.workload = new Workload(random, oracle);
     // The 11,000 events of a busy partition are posted one after the other, which takes minutes.

@@ -58,7 +58,7 @@ class LifecycleTest {
         TestPostgres.newDatabase(),
         "postgres",
         "",
-        DatabaseConfig.Durability.PROCESS);
+        DatabaseConfig.Durability.POWER);
   }
 
   private static void play(long seed, Path folder, Supplier<DatabaseConfig> databases)

@@ -66,7 +66,7 @@ class PartitionHostTest {
                 url,
                 "postgres",
                 "",
-                DatabaseConfig.Durability.PROCESS))
+                DatabaseConfig.Durability.POWER))
         .build();
   }
 

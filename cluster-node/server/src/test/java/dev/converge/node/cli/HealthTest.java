@@ -89,7 +89,7 @@ class HealthTest {
 
   private NodeConfig oneOfThree(int number) {
     // Only a node that does not flush can have lost commits in a reboot.
-    return config(number).peers(peers).database(NodeGroup.UNFLUSHED).build();
+    return config(number).peers(peers).build();
   }
 
   private ConvergeNode start(NodeConfig config) throws Exception {
@@ -186,7 +186,7 @@ class HealthTest {
             "jdbc:postgresql://127.0.0.1:" + server.getPort() + "/postgres",
             "postgres",
             "",
-            DatabaseConfig.Durability.PROCESS);
+            DatabaseConfig.Durability.POWER);
     NodeConfig config = config(1).database(database).build();
     ConvergeNode running = start(config);
     WatchedNode node = new WatchedNode(config);

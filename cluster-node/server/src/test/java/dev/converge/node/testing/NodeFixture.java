@@ -75,7 +75,7 @@ public final class NodeFixture implements AfterAllCallback {
     String own =
         Loopback.closed(self, data)
             + Loopback.openUnlessSecured(settings)
-            + "converge { entities.ask-timeout = 60s, database.durability = process }\n";
+            + "converge.entities.ask-timeout = 60s\n";
     return ConfigLoader.load(Files.writeString(Path.of(data + ".conf"), own + settings));
   }
 

@@ -5,9 +5,6 @@ import com.typesafe.config.ConfigFactory;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.RestartingNode;
 import dev.converge.node.config.AccessConfig;
-import dev.converge.node.config.DatabaseConfig;
-import dev.converge.node.config.DatabaseConfig.Durability;
-import dev.converge.node.config.DatabaseConfig.Kind;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -43,10 +40,6 @@ import java.util.stream.Stream;
  * Indexes start at 0. Thread-safe.
  */
 public final class NodeGroup {
-  /** SQLite with commits that do not wait for the disk, and so can be lost in a reboot. */
-  public static final DatabaseConfig UNFLUSHED =
-      new DatabaseConfig(Kind.SQLITE, "", "", "", Durability.PROCESS);
-
   /** Each node takes two ports of one block. */
   private static final int MAX_SIZE = 50;
 
@@ -87,12 +80,11 @@ public final class NodeGroup {
 
   /**
    * Returns a configuration with a node's name, addresses and peers. It has fault injection, needs
-   * no token, and does not wait for the disk.
+   * no token.
    */
   public NodeConfigBuilder config(int index) {
     return place(index, NodeConfig.builder(peers.get(index).name()))
-        .access(AccessConfig.ANONYMOUS_OPERATORS)
-        .database(UNFLUSHED);
+        .access(AccessConfig.ANONYMOUS_OPERATORS);
   }
 
   /**
@@ -105,8 +97,6 @@ public final class NodeGroup {
         .withFallback(
             ConfigFactory.parseMap(
                 Map.of(
-                    "converge.database.durability",
-                    "process",
                     "converge.security.without-token",
                     NodeSettings.nameTokens(settings) ? "none" : "operate")));
   }
