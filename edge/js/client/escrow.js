@@ -2,47 +2,61 @@
 /** @import { EdgeClient } from './index.js' */
 /** @import { Tab } from './tab.js' */
 /** @import { Change, Command, Model, Write } from './types.js' */
-/** @typedef {{ added: number, sold: number, available: number, oversold: number, shares: Record<string, number> }} EscrowState */
+/**
+ * @typedef {{ added: number, sold: number, writtenOff: number, transferred: number, available: number,
+ *   oversold: number, closed: boolean, home?: string, shares: Record<string, number> }} EscrowState
+ */
 import { demand, demandNoMore, failure } from './errors.js';
 import { commandOf, hasFailed, isOnTop, keyOf } from './queue.js';
 
 const MAX_AMOUNT = 1e12;
 
 /** @param {Command} command */
-const spends = ({ command }) => command === 'take' || command === 'release';
+const spends = ({ command }) => command === 'take' || command === 'writeOff' || command === 'release';
+
+/** @param {string} refusalCode @param {string} why */
+const refusal = (refusalCode, why) =>
+  Object.assign(failure('command', `${refusalCode}: ${why}`, RangeError), { refusalCode });
 
 /**
- * Returns the units that a device can sell now.
+ * Returns the units of a device, which it can sell now unless the escrow is `closed`.
  * @param {Pick<EdgeClient, 'device'>} client @param {EscrowState} state the `value` of a view
  */
 export const shareOf = ({ device }, state) => Math.max(0, state.shares[`device:${device}`] ?? 0);
 
 /**
  * The model of the type `escrow`, for the option `types` of `EdgeClient.open`. Its commands are `acquire`, `take`,
- * `return` and `release`, each with an `amount`. A node may still refuse to increase the share, so a view shows only
- * decreases at once.
+ * `return`, `writeOff` and `release`, each with an `amount`; `return` can name its `sale`. A node may still refuse to
+ * increase the share, so a view shows only decreases at once.
  * @type {Model}
  */
 export const escrow = {
-  empty: { added: 0, sold: 0, available: 0, oversold: 0, shares: {} },
+  empty: { added: 0, sold: 0, writtenOff: 0, transferred: 0, available: 0, oversold: 0, closed: false, shares: {} },
   admit(state, { command, amount, ...others }, context) {
-    const isKnown = ['acquire', 'take', 'return', 'release'].includes(command);
-    demand(isKnown, 'a device can acquire, take, return and release; add stock at a node', 'command');
-    demandNoMore(others);
+    const isKnown = command === 'acquire' || command === 'return' || spends({ command });
+    demand(isKnown, 'a device can acquire, take, return, write off and release; add stock at a node', 'command');
+    const { sale, ...rest } = others;
+    demandNoMore(command === 'return' ? rest : others);
+    demand(sale === undefined || (typeof sale === 'string' && sale !== ''), "'sale' must be a name", 'command');
     const isAmount = Number.isInteger(amount) && amount >= 1 && amount <= MAX_AMOUNT;
     demand(isAmount, `'amount' must be an integer from 1 to ${MAX_AMOUNT}`, 'command');
+    if (command === 'take' && state.closed)
+      throw refusal('closed', 'this escrow is closed; reopen it, or write its units off');
     const share = shareOf(context, state);
     if (!spends({ command }) || amount <= share) return;
-    const refusalCode = state.added && amount > state.available ? 'sold-out' : 'held-elsewhere';
-    const why = `${refusalCode}: this device holds ${share} units, not ${amount}; acquire more while it is online`;
-    throw Object.assign(failure('command', why, RangeError), { refusalCode });
+    throw refusal(
+      state.added && amount > state.available ? 'sold-out' : 'held-elsewhere',
+      `this device holds ${share} units, not ${amount}; acquire more while it is online`,
+    );
   },
   predict(state, command, context) {
     if (!spends(command)) return state;
     const holder = `device:${context?.device}`;
-    const sold = command.command === 'take' ? command.amount : 0;
     const shares = { ...state.shares, [holder]: (state.shares[holder] ?? 0) - command.amount };
-    return { ...state, sold: state.sold + sold, available: state.available - sold, shares };
+    if (command.command === 'release') return { ...state, shares };
+    const total = command.command === 'take' ? 'sold' : 'writtenOff';
+    const available = state.available - command.amount;
+    return { ...state, [total]: (state[total] ?? 0) + command.amount, available, shares };
   },
   /** Two tabs can each sell the last unit before they hear of each other, so they store their sales in turn. @param {Tab} tab */
   async commit(tab, change) {

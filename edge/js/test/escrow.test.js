@@ -24,9 +24,9 @@ async function open(t, options) {
 }
 
 /** Stores a confirmed state in which the device holds some of 100 units. @param {Json} store @param {number} share */
-async function confirm(store, share) {
+async function confirm(store, share, more = {}) {
   const shares = { 'device:gate': share, 'node:node-1': 100 - share };
-  const state = { added: 100, sold: 0, available: 100, oversold: 0, shares };
+  const state = { added: 100, sold: 0, available: 100, oversold: 0, shares, ...more };
   await store.open('gate');
   await store.commit({ states: new Map([[keyOf(TICKETS), { ...TICKETS, state, seen: '', time: 1, isNamed: true }]]) });
   store.close();
@@ -58,6 +58,21 @@ test('a device sells its share and no more, also after a restart', async (t) => 
   await assert.rejects(run(again, 'add', 1), /add stock at a node/);
   for (const amount of [0, -1, 1.5, '1', undefined, 1e13]) await assert.rejects(run(again, 'take', amount));
   await run(again, 'take', 3);
+});
+
+test('a device obeys a closure, but still writes off, returns and releases', async (t) => {
+  const client = await open(t, { store: await confirm(new MemoryStore(), 10, { closed: true }) });
+  const tickets = client.entity('escrow', 'tickets');
+  await assert.rejects(run(client, 'take', 1), { refusalCode: 'closed' });
+  await assert.rejects(run(client, 'writeOff', 11), { refusalCode: 'held-elsewhere' });
+  await run(client, 'writeOff', 6);
+  await run(client, 'release', 1);
+  await tickets.write({ command: 'return', amount: 1, sale: 'order-1' });
+  await assert.rejects(async () => tickets.write({ command: 'return', amount: 1, sale: 7 }), /'sale' must be/);
+  await assert.rejects(async () => tickets.write({ command: 'release', amount: 1, sale: 'order-1' }), /sale/);
+  await assert.rejects(async () => tickets.write({ command: 'reopen' }), /a device can/);
+  const { sold, writtenOff, available } = tickets.view().value;
+  assert.deepEqual([sold, writtenOff, available, shareAt(client)], [0, 6, 94, 3]);
 });
 
 test('a queued sale counts even if the confirmed share no longer covers it', async (t) => {

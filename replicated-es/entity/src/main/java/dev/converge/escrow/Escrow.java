@@ -4,16 +4,9 @@ import dev.converge.crdt.internal.InternalApi;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.entity.internal.escrow.Distribution;
 import dev.converge.entity.internal.escrow.HolderCommand.AtNode;
-import dev.converge.entity.internal.escrow.HolderCommand.Distribute;
 import dev.converge.entity.internal.escrow.HolderCommand.OnDevice;
 import dev.converge.entity.internal.types.AuthorOnNode;
 import dev.converge.entity.internal.types.BuiltInEntity;
-import dev.converge.escrow.EscrowCommand.Acquire;
-import dev.converge.escrow.EscrowCommand.Add;
-import dev.converge.escrow.EscrowCommand.Reclaim;
-import dev.converge.escrow.EscrowCommand.Release;
-import dev.converge.escrow.EscrowCommand.Return;
-import dev.converge.escrow.EscrowCommand.Take;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
@@ -44,15 +37,27 @@ public final class Escrow extends ReplicatedEntity<EscrowCommand, EscrowEvent, E
   /** The code of the refusal to return more than is sold. */
   public static final String NOT_SOLD = "not-sold";
 
+  /** The code of the refusal to return a sale for the second time. */
+  public static final String ALREADY_RETURNED = "already-returned";
+
+  /** The code of the refusal to sell, acquire or transfer units of a closed escrow. */
+  public static final String CLOSED = "closed";
+
+  /** The code of the refusal of a command that concerns a home which is not a member. */
+  public static final String UNKNOWN_HOME = "unknown-home";
+
+  /** The code of the refusal of a command that 0.7.0 lacks, while a member may still run that. */
+  public static final String NOT_UPGRADED = "not-upgraded";
+
+  /** How many names of returned sales an escrow remembers. */
+  public static final int REMEMBERED_RETURNS = 1_000;
+
   /** The type, for {@code Entities.get} and batches. */
   public static final EntityType<EscrowCommand, EscrowEvent, EscrowState> TYPE =
-      EntityType.<EscrowCommand, EscrowEvent, EscrowState>of(
-              "escrow", EscrowEvent.class, id -> new Escrow())
+      new EntityType<EscrowCommand, EscrowEvent, EscrowState>(
+              "escrow", new EscrowEvents(), id -> new Escrow())
           .withStates(new EscrowStates())
           .withDeleteEventsOnSnapshot();
-
-  /** Far enough below 2^53 that concurrent commands leave all numbers exact in JavaScript. */
-  private static final long MAX_TOTAL = 1_000 * MAX_AMOUNT;
 
   private static final String NODE = "node:";
   private static final Pattern HOLDER = Pattern.compile("(node|device):[A-Za-z0-9._-]{1,64}");
@@ -85,6 +90,12 @@ public final class Escrow extends ReplicatedEntity<EscrowCommand, EscrowEvent, E
     return type.events() == TYPE.events();
   }
 
+  /** Returns a state with the units of a hold sold, which is what access rules must judge. */
+  @InternalApi
+  public static EscrowState asIfSold(EscrowState state, String hold) {
+    return Ledger.asIfSold(state, hold);
+  }
+
   @Override
   public EscrowState emptyState() {
     return EscrowState.EMPTY;
@@ -93,7 +104,7 @@ public final class Escrow extends ReplicatedEntity<EscrowCommand, EscrowEvent, E
   @Override
   public Effect<EscrowEvent> onCommand(EscrowState state, EscrowCommand command) {
     return command instanceof OnDevice local
-        ? preview(state, local)
+        ? Decisions.preview(state, local)
         : Effect.refuse(
             "an escrow's command needs a holder; send it to a node, or use ClusterTestKit");
   }
@@ -106,126 +117,7 @@ public final class Escrow extends ReplicatedEntity<EscrowCommand, EscrowEvent, E
     }
     Distribution own =
         Distribution.of(state, here.version(), at.node(), at.replica(), at.finalTime());
-    String device = at.device();
-    return device == null ? ofNode(own, at) : ofDevice(own, at, device);
-  }
-
-  private static Effect<EscrowEvent> ofNode(Distribution own, AtNode at) {
-    EscrowState state = own.state();
-    String node = at.node();
-    EscrowCommand command = at.command();
-    if (command instanceof Take take) {
-      return spend(own, take.amount(), new EscrowEvent.Taken(node, take.amount()));
-    } else if (command instanceof Add add) {
-      return Effect.persist(
-          new EscrowEvent.Added(node, within(state.added(), add.amount()), at.isKeyed()));
-    } else if (command instanceof Return it) {
-      return giveBack(state, node, it.amount(), at.isKeyed());
-    } else if (command instanceof Reclaim it) {
-      return state.share(it.holder()) > 0
-          ? Effect.persist(new EscrowEvent.Reclaimed(it.holder(), node))
-          : Effect.none();
-    } else if (command instanceof Distribute request) {
-      EscrowEvent event = own.decide(request);
-      return event == null ? Effect.none() : Effect.persist(event);
-    }
-    return Effect.refuse(
-        "only an enrolled device can acquire or release a share; shares of nodes move by themselves");
-  }
-
-  /**
-   * Every execution of a device's request credits that device alike, so that is not provisional.
-   */
-  private static Effect<EscrowEvent> ofDevice(Distribution own, AtNode at, String device) {
-    EscrowState state = own.state();
-    EscrowCommand command = at.command();
-    if (command instanceof Take take) {
-      // The device has acknowledged this sale, so it is recorded even if the share is gone.
-      return Effect.persist(new EscrowEvent.Taken(device, within(state.sold(), take.amount())));
-    } else if (command instanceof Acquire it) {
-      return spend(own, it.amount(), new EscrowEvent.Acquired(device, it.amount(), at.node()));
-    } else if (command instanceof Release it) {
-      return Effect.persist(new EscrowEvent.Released(device, valid(it.amount()), at.node()));
-    } else if (command instanceof Return it) {
-      return giveBack(state, device, it.amount(), false);
-    }
-    return notForDevices();
-  }
-
-  /**
-   * A node may still refuse to increase the share, so only decreases show before it has replied.
-   */
-  private static Effect<EscrowEvent> preview(EscrowState state, OnDevice local) {
-    String device = local.device();
-    EscrowCommand command = local.command();
-    if (command instanceof Acquire || command instanceof Return) {
-      return Effect.none();
-    } else if (!(command instanceof Take || command instanceof Release)) {
-      return notForDevices();
-    }
-    long amount = command instanceof Take take ? take.amount() : ((Release) command).amount();
-    long share = Math.max(0, state.share(device));
-    if (local.isNew() && amount > share) {
-      return lacking(
-          state.added() > 0 && amount > state.available() ? SOLD_OUT : HELD_ELSEWHERE,
-          ("this device holds " + share + " units, not " + amount)
-              + "; acquire more while it is online");
-    }
-    return Effect.persist(
-        command instanceof Take
-            ? new EscrowEvent.Taken(device, amount)
-            : new EscrowEvent.Released(device, amount, NODE));
-  }
-
-  private static Effect<EscrowEvent> notForDevices() {
-    return Effect.refuse("a device can acquire, take, return and release; add stock at a node");
-  }
-
-  private static Effect<EscrowEvent> spend(Distribution own, long amount, EscrowEvent event) {
-    if (own.canSell(valid(amount))) {
-      return Effect.persist(event);
-    }
-    EscrowState state = own.state();
-    if (state.added() == 0) {
-      return lacking(SOLD_OUT, "no stock was ever added to this escrow; check its id");
-    }
-    String left = Math.max(0, state.available()) + " units are left";
-    return amount > state.available()
-        ? lacking(SOLD_OUT, left + ", not " + amount)
-        : lacking(
-            HELD_ELSEWHERE,
-            (left + ", but this node cannot get " + amount + " of them now; devices or")
-                + " unreachable nodes hold them, or their addition is not final. Retry later");
-  }
-
-  private static Effect<EscrowEvent> lacking(String code, String reason) {
-    return Effect.refuse(code, code + ": " + reason);
-  }
-
-  private static Effect<EscrowEvent> giveBack(
-      EscrowState state, String holder, long amount, boolean isProvisional) {
-    return valid(amount) > state.sold()
-        ? Effect.refuse(
-            NOT_SOLD,
-            ("cannot return " + amount + " units, because this node knows of " + state.sold())
-                + " that are sold; use add for new stock")
-        : Effect.persist(new EscrowEvent.Returned(holder, amount, isProvisional));
-  }
-
-  private static long valid(long amount) {
-    if (amount < 1 || amount > MAX_AMOUNT) {
-      throw new IllegalArgumentException(
-          "an amount must be from 1 to " + MAX_AMOUNT + ", but was " + amount);
-    }
-    return amount;
-  }
-
-  private static long within(long total, long amount) {
-    if (total + valid(amount) > MAX_TOTAL) {
-      throw new IllegalArgumentException(
-          "an escrow counts at most " + MAX_TOTAL + " units; continue with another id");
-    }
-    return amount;
+    return new Decisions(own, at).decide();
   }
 
   @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.entity.internal.TypeCodecs;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -25,5 +26,21 @@ class EscrowCommandTest {
       assertThat(HexFormat.of().formatHex(codec.encode(command))).isEqualTo(hex);
       assertThat(codec.decode(HexFormat.of().parseHex(hex), skipped -> {})).isEqualTo(command);
     });
+  }
+
+  @Test
+  void theNewerCommandsTravelToo() {
+    var codec = new TypeCodecs<>(Escrow.TYPE).commands();
+    assertThat(
+            List.of(
+                new EscrowCommand.Deliver(1, "node:eu"),
+                new EscrowCommand.SetHome("node:eu"),
+                new EscrowCommand.SetHome(null),
+                new EscrowCommand.ReturnSale(2, "order-1"),
+                new EscrowCommand.WriteOff(3),
+                new EscrowCommand.Transfer(4, "other"),
+                new EscrowCommand.Close(),
+                new EscrowCommand.Reopen()))
+        .allSatisfy(it -> assertThat(codec.decode(codec.encode(it), skipped -> {})).isEqualTo(it));
   }
 }

@@ -4,14 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.entity.internal.escrow.Bookkeeping;
 import dev.converge.entity.internal.escrow.HolderCommand;
 import dev.converge.entity.internal.escrow.HolderCommand.Distribute;
+import dev.converge.entity.internal.escrow.HolderCommand.Hold;
+import dev.converge.entity.internal.escrow.HolderCommand.Settle;
 import dev.converge.escrow.EscrowCommand.Acquire;
 import dev.converge.escrow.EscrowCommand.Add;
+import dev.converge.escrow.EscrowCommand.Close;
+import dev.converge.escrow.EscrowCommand.Deliver;
 import dev.converge.escrow.EscrowCommand.Reclaim;
 import dev.converge.escrow.EscrowCommand.Release;
+import dev.converge.escrow.EscrowCommand.Reopen;
 import dev.converge.escrow.EscrowCommand.Return;
+import dev.converge.escrow.EscrowCommand.ReturnSale;
+import dev.converge.escrow.EscrowCommand.SetHome;
 import dev.converge.escrow.EscrowCommand.Take;
+import dev.converge.escrow.EscrowCommand.Transfer;
+import dev.converge.escrow.EscrowCommand.WriteOff;
 import dev.converge.pekko.Effect;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -58,13 +68,27 @@ final class EscrowSimulation {
   private int requests;
   private long now = 1_000;
   private long added;
-  private long sold;
+  private long taken;
+  private long writtenOff;
+  private long transferred;
+
+  /** The most units that the acknowledged returns may give back. */
+  private long returned;
+
+  private final Set<String> returnedSales = new HashSet<>();
+
+  /** Whether each hold is sold, which its batch decides. */
+  private final Map<String, Boolean> outcomes = new HashMap<>();
+
+  /** Other histories keep to the commands that divide the stock among all nodes. */
+  private final boolean hasLife;
 
   /** With {@code hidesKeys}, stock is spent before it is final, which the histories must expose. */
   EscrowSimulation(long seed, boolean hidesKeys, boolean reclaims) {
     this.random = new Random(new Random(seed).nextLong());
     this.hidesKeys = hidesKeys;
     this.reclaims = reclaims;
+    this.hasLife = seed % 3 != 0;
     this.nodes =
         IntStream.rangeClosed(1, seed % 2 == 0 ? 3 : 5)
             .mapToObj(n -> new SimulatedNode("node-" + n))
@@ -76,6 +100,10 @@ final class EscrowSimulation {
     for (int step = 0; step < steps; step++) {
       now += random.nextInt(5);
       step(pick(nodes), pick(devices));
+      if (hasLife && random.nextInt(4) == 0) {
+        live(pick(nodes));
+      }
+
       if (random.nextInt(40) == 0) {
         drain();
       }
@@ -124,11 +152,84 @@ final class EscrowSimulation {
     }
   }
 
+  private void live(SimulatedNode node) {
+    int choice = random.nextInt(100);
+    long amount = 1L + random.nextInt(4);
+    if (choice < 8) {
+      request(node, new SetHome(choice < 2 ? null : pick(nodes).holder));
+    } else if (choice < 12) {
+      request(node, new Deliver(amount, (choice < 11 ? node : pick(nodes)).holder));
+    } else if (choice < 24) {
+      request(
+          where(it -> it.view().getsAllAdditions()).stream().findFirst().orElse(node),
+          new Add(amount));
+    } else if (choice < 34) {
+      EscrowCommand command = namedReturn();
+      request(node, command);
+      request(pick(nodes), command);
+    } else if (choice < 38) {
+      request(node, new Return(Math.max(1, node.state().sold())));
+    } else if (choice < 43) {
+      request(node, new WriteOff(amount));
+    } else if (choice < 47) {
+      request(node, new Transfer(amount, "other"));
+    } else if (choice < 49) {
+      request(node, new Close());
+    } else if (choice < 62) {
+      request(node, new Reopen());
+    } else if (choice < 80) {
+      String hold = "hold-" + ++requests;
+      outcomes.put(hold, random.nextBoolean());
+      run(node, named(new Hold(hold, new Take(amount)), false), null);
+    } else if (choice < 99) {
+      settleHolds(node);
+    } else if (nodes.stream().noneMatch(it -> it.isSuspended() || !it.tail.isEmpty())) {
+      restart(node);
+    }
+  }
+
+  /** A quiet node is suspended, and returns at once as a new incarnation. */
+  private void restart(SimulatedNode node) {
+    exchange(nodes);
+    nodes.forEach(it -> sides.put(it, it == node ? 1 : 0));
+    suspend();
+    sides.put(node, 0);
+    comeBack(node);
+  }
+
+  /** Names one of the last few sales, whose amount follows from its name. */
+  private EscrowCommand namedReturn() {
+    int sale = requests / 20 + random.nextInt(3);
+    return new ReturnSale(1L + sale % 3, "sale-" + sale);
+  }
+
+  private void settleHolds(SimulatedNode node) {
+    node.state()
+        .bookkeeping()
+        .holds()
+        .forEach((hold, open) -> {
+          Settle command = new Settle(hold, outcomes.get(hold));
+          Request keyed = new Request("settle:" + hold + ":" + open.time(), command, true);
+          run(node, random.nextBoolean() ? keyed : named(command, false), null);
+          if (node.tail.isEmpty()) {
+            assertThat(node.decide(command, null, false)).isEqualTo(Effect.none());
+          }
+        });
+  }
+
+  private static void assertBalanced(EscrowState state) {
+    long shares = state.shares().values().stream().mapToLong(n -> n).sum();
+    assertThat(state.sold()).isNotNegative();
+    assertThat(state.sold() + state.writtenOff() + state.transferred() + shares)
+        .isEqualTo(state.added());
+  }
+
   /** Everyone sells all that it may, so that no unsold unit hides one that is sold twice. */
   private void drain() {
     for (SimulatedNode node : where(it -> it.tail.isEmpty())) {
       for (long amount = node.state().share(node.holder); amount > 0; amount--) {
-        if (attempt(node, named(new Take(amount), false), null)) {
+        EscrowCommand command = node.state().closed() ? new WriteOff(amount) : new Take(amount);
+        if (attempt(node, named(command, false), null)) {
           break;
         }
       }
@@ -182,9 +283,9 @@ final class EscrowSimulation {
 
   private boolean run(SimulatedNode node, Request request, String device) {
     long needed =
-        request.command() instanceof Take take && device == null
-            ? take.amount()
-            : request.command() instanceof Acquire acquire ? acquire.amount() : 0;
+        device == null || request.command() instanceof Acquire
+            ? HolderCommand.unitsOf(request.command())
+            : 0;
     if (!node.tail.isEmpty() || attempt(node, request, device)) {
       return node.tail.isEmpty();
     }
@@ -202,10 +303,34 @@ final class EscrowSimulation {
     boolean waits = request.isKeyed() && !hidesKeys;
     Effect<EscrowEvent> effect = node.decide(request.command(), device, waits);
     if (effect instanceof Effect.Persist<EscrowEvent> persist) {
+      EscrowState before = node.state();
       node.write(request.name(), request.isKeyed(), persist.events().get(0), clockOf(node));
+      check(request, persist.events().get(0), before, node.state());
       acknowledge(request);
     }
     return !(effect instanceof Effect.Refuse);
+  }
+
+  private void check(Request request, EscrowEvent event, EscrowState before, EscrowState after) {
+    EscrowCommand command = request.command();
+    assertBalanced(before);
+    boolean isOfNode = Escrow.isNode(event.holder());
+    if ((command instanceof Take && isOfNode)
+        || command instanceof Hold
+        || command instanceof Acquire
+        || command instanceof Transfer) {
+      assertThat(before.closed()).as("%s is closed", command).isFalse();
+    }
+    if (command instanceof Hold hold) {
+      assertThat(List.of(after.sold(), after.shares()))
+          .containsExactly(before.sold(), before.shares());
+      assertThat(Escrow.asIfSold(after, hold.hold()).sold())
+          .isEqualTo(before.sold() + hold.take().amount());
+    } else if (event instanceof EscrowEvent.Added it && request.isKeyed() && !it.provisional()) {
+      count("certain delivery with a key");
+    } else if (event instanceof EscrowEvent.HandedOver) {
+      count("handover");
+    }
   }
 
   private long clockOf(SimulatedNode node) {
@@ -218,10 +343,19 @@ final class EscrowSimulation {
     }
     EscrowCommand command = request.command();
     count(command.getClass().getSimpleName());
-    added += command instanceof Add it ? it.amount() : 0;
-    sold += command instanceof Take it ? it.amount() : 0;
-    sold -= command instanceof Return it ? it.amount() : 0;
-    assertThat(reclaims || sold <= added).as("%d are sold of %d", sold, added).isTrue();
+    long units = HolderCommand.unitsOf(command);
+    added +=
+        command instanceof Add it ? it.amount() : command instanceof Deliver it ? it.amount() : 0;
+    taken +=
+        command instanceof Take || (command instanceof Hold it && outcomes.get(it.hold()))
+            ? units
+            : 0;
+    writtenOff += command instanceof WriteOff ? units : 0;
+    transferred += command instanceof Transfer ? units : 0;
+    returned += command instanceof Return it ? it.amount() : 0;
+    returned += command instanceof ReturnSale it && returnedSales.add(it.sale()) ? it.amount() : 0;
+    long gone = taken - returned + writtenOff + transferred;
+    assertThat(reclaims || gone <= added).as("%d are sold of %d", gone, added).isTrue();
   }
 
   private void gather(SimulatedNode node, long amount) {
@@ -301,6 +435,8 @@ final class EscrowSimulation {
                 new Take(1),
                 new Take(amount + 2),
                 new Release(amount),
+                hasLife ? new WriteOff(1) : new Take(1),
+                hasLife ? namedReturn() : new Return(1),
                 new Return(1)));
     write(device, command);
   }
@@ -322,7 +458,8 @@ final class EscrowSimulation {
     if (!(preview(device, viewOf(device), command, true) instanceof Effect.Refuse)) {
       Request request = named(command, true);
       device.queue.add(new Write(request, device.seen));
-      if (command instanceof Take) {
+      if (command instanceof Take || command instanceof WriteOff) {
+        assertThat(command instanceof Take && device.confirmed.closed()).isFalse();
         count("offline sale");
         acknowledge(request);
       }
@@ -375,14 +512,55 @@ final class EscrowSimulation {
       exchange(nodes);
     }
     devices.forEach(device -> upload(device, pick(nodes)));
+    exchange(nodes);
+    settleHolds(pick(nodes));
+    settleHolds(pick(nodes));
+    exchange(nodes);
+    run(pick(nodes), named(new Reopen(), false), null);
     settle();
     EscrowState state = nodes.get(0).state();
     assertThat(nodes).allSatisfy(node -> assertThat(node.state()).isEqualTo(state));
-    assertThat(List.of(state.added(), state.sold())).containsExactly(added, sold);
-    assertThat(state.shares().values().stream().mapToLong(n -> n).sum()).isEqualTo(added - sold);
-    assertThat(state.oversold()).isEqualTo(Math.max(0, sold + heldByDevices() - added));
+    countReturns();
+    assertThat(List.of(state.added(), state.sold(), state.writtenOff(), state.transferred()))
+        .containsExactly(added, taken - returned, writtenOff, transferred);
+    assertBalanced(state);
+    assertThat(state.oversold()).isEqualTo(Math.max(0, heldByDevices() - state.available()));
+    assertAtRest(state);
     assertThat(reclaims || state.oversold() == 0).as("%s", state).isTrue();
     count(state.oversold() == 0 ? "sound" : "oversold");
+  }
+
+  private void assertAtRest(EscrowState state) {
+    String home = state.home();
+    assertThat(state.bookkeeping().holds()).isEmpty();
+    assertThat(state.bookkeeping().lots()).isEmpty();
+    assertThat(state.bookkeeping().receiver())
+        .isEqualTo(home == null ? null : new Bookkeeping.Receiver(home, 0));
+    if (home != null) {
+      assertThat(where(it -> state.share(it.holder) > 0)).allMatch(it -> it.holder.equals(home));
+    }
+  }
+
+  /** Finds the returns that count from the journal, without the entity's event handler. */
+  private void countReturns() {
+    Set<String> requested = new HashSet<>();
+    Set<String> open = new HashSet<>();
+    long sales = 0;
+    returned = 0;
+    returnedSales.clear();
+    for (SimulatedNode.Row row : nodes.get(0).rowsInOrder()) {
+      EscrowEvent event = requested.add(row.name()) ? row.event().payload() : null;
+      if (event instanceof EscrowEvent.Held it) {
+        open.add(it.hold());
+      } else if (event instanceof EscrowEvent.Taken it) {
+        sales += it.hold() == null || open.remove(it.hold()) ? it.amount() : 0;
+      } else if (event instanceof EscrowEvent.Returned it) {
+        boolean counts =
+            it.amount() <= sales - returned && (it.sale() == null || returnedSales.add(it.sale()));
+        returned += counts ? it.amount() : 0;
+        count(counts ? "return that counts" : "return without effect");
+      }
+    }
   }
 
   /** Lets the nodes distribute until they are at rest, which they must reach. */
@@ -407,7 +585,7 @@ final class EscrowSimulation {
   /** One node sells all that no device holds, with one command. */
   private void sellOut() {
     SimulatedNode node = pick(nodes);
-    long left = added - sold - heldByDevices();
+    long left = node.state().available() - heldByDevices();
     if (left > 0) {
       gather(node, left);
       assertThat(attempt(node, named(new Take(left), true), null)).as("%s", node.state()).isTrue();

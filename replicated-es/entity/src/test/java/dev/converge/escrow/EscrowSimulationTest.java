@@ -47,6 +47,15 @@ class EscrowSimulationTest {
             "retry at a node without the original",
             "offline sale",
             "Release",
+            "Deliver",
+            "Transfer",
+            "WriteOff",
+            "Close",
+            "Hold",
+            "Settle",
+            "handover",
+            "certain delivery with a key",
+            "return without effect",
             "compaction")
         .allSatisfy((what, count) -> assertThat(count).as(what).isGreaterThan(histories / 10));
   }

@@ -1,5 +1,7 @@
 package dev.converge.escrow;
 
+import static java.util.stream.Collectors.toSet;
+
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
@@ -13,16 +15,19 @@ import dev.converge.engine.internal.replica.EntityReplica;
 import dev.converge.engine.internal.sync.SyncLimits;
 import dev.converge.entity.internal.escrow.Distribution;
 import dev.converge.entity.internal.escrow.HolderCommand;
+import dev.converge.entity.internal.escrow.HolderCommand.Members;
 import dev.converge.entity.internal.types.AuthorOnNode;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** One node's journal and fold of an escrow, with the real entity and codecs. */
 final class SimulatedNode {
@@ -43,6 +48,10 @@ final class SimulatedNode {
 
   /** The change that has suspended it, or 0. Only nodes of the same one exchange rows. */
   int suspension;
+
+  Members members =
+      new Members(
+          IntStream.rangeClosed(1, 5).mapToObj(n -> "node:node-" + n).collect(toSet()), null);
 
   HybridTimestamp finalTime = HybridTimestamp.ZERO;
   HybridTimestamp clock = HybridTimestamp.ZERO;
@@ -74,6 +83,12 @@ final class SimulatedNode {
     return replica.vector();
   }
 
+  List<Row> rowsInOrder() {
+    return rows.stream()
+        .sorted(Comparator.comparing(Row::event, ReplicatedEvent.TOTAL_ORDER))
+        .toList();
+  }
+
   Distribution view() {
     return Distribution.of(state(), version(), holder, name, finalTime.packed());
   }
@@ -87,7 +102,9 @@ final class SimulatedNode {
   }
 
   Effect<EscrowEvent> decide(EscrowCommand command, String device, boolean isKeyed) {
-    var at = new HolderCommand.AtNode(holder, name, device, isKeyed, finalTime.packed(), command);
+    var at =
+        new HolderCommand.AtNode(
+            holder, name, device, isKeyed, finalTime.packed(), members, command);
     return ENTITY.onCommand(state(), at, new Author(state(), version()));
   }
 

@@ -45,7 +45,15 @@ class EscrowUnderRulesTest {
       node.post(ada, "/v1/batch", order("first", 4));
       node.post(ada, TEA, command("take", 1));
       node.post(staff, TEA, command("return", 3));
-      for (String denied : new String[] {command("take", 5), command("return", 1)}) {
+      for (String denied :
+          new String[] {
+            command("take", 5),
+            command("return", 1),
+            command("writeOff", 1),
+            "{'command':'close'}",
+            "{'command':'setHome'}",
+            "{'command':'transfer','amount':1,'to':'jam'}"
+          }) {
         assertThat(node.send(ada, "POST", TEA, denied).statusCode()).isEqualTo(403);
       }
       node.post(ada, TEA, command("take", 3));
@@ -60,6 +68,11 @@ class EscrowUnderRulesTest {
               node.send(staff, "POST", "/v1/shares/reclaim", "{'holder':'device:a'}").statusCode())
           .isEqualTo(403);
       assertThat(node.get(OPERATOR, TEA).at("/state/sold").asInt()).isEqualTo(5);
+
+      node.post(staff, TEA, "{'command':'close'}");
+      assertThat(node.send(ada, "POST", TEA, "{'command':'reopen'}").statusCode()).isEqualTo(403);
+      assertThat(node.send(ada, "POST", TEA, command("take", 1)).body()).contains("is closed");
+      node.post(staff, TEA, command("writeOff", 2));
     }
   }
 }

@@ -53,6 +53,14 @@ class EscrowInRegionsTest {
           .until(() -> run(us.node(1), id, new EscrowCommand.Take(6)).available() == 0);
       assertThatThrownBy(() -> run(eu.node(1), id, new EscrowCommand.Take(1)))
           .hasMessageContaining(Escrow.SOLD_OUT);
+
+      run(eu.node(1), id, new EscrowCommand.ReturnSale(2, "order-1"));
+      run(eu.node(1), id, new EscrowCommand.Deliver(3, Escrow.node("us")));
+      await("the units at the home")
+          .until(
+              () -> done(us.node(1).entities().get(Escrow.TYPE, id).get()).state().shares(),
+              Map.of("node:us", 5L)::equals);
+      assertThat(run(eu.node(1), id, new EscrowCommand.WriteOff(5)).available()).isZero();
     }
   }
 }

@@ -51,6 +51,10 @@ class EscrowOutagesTest {
           shop.run(1 + item % 3, "item-" + item, "add", 30).expect(200);
           added[item] += 30;
         }
+        for (int item = 0; item < ITEMS; item += 2) {
+          String home = "'setHome','home':'node:node-" + (1 + random.nextInt(3)) + "'";
+          shop.send(1 + item % 3, "item-" + item, home).expect(200);
+        }
         cluster.awaitConverged();
         cluster.partition(isolated);
         trade(gates);
@@ -162,12 +166,17 @@ class EscrowOutagesTest {
     try (ClusterTestKit cluster = ClusterTestKit.builder(3).settings(TEMPLATE).start()) {
       shop = new Shop(cluster);
       shop.stock("tea", 30);
+      shop.send(1, "jam", "'setHome','home':'node:node-3'").expect(200);
       cluster.stop(3);
       shop.run(1, "tea", "take", 30).expect(422);
       shop.post(1, "/v1/shares/reclaim", "{'holder':'node:node-3'}").expect(422);
       shop.post(1, "/v1/replicas/retire", "{'replicas':['node-3']}").expect(200);
+      Response homeless = shop.run(1, "jam", "add", 5, "Idempotency-Key", "delivery").expect(422);
+      assertThat(homeless.body().path("detail").asText()).contains("no longer a member; reclaim");
       shop.post(1, "/v1/shares/reclaim", "{'holder':'node:node-3'}").expect(200);
       shop.run(2, "tea", "take", 30).expect(200);
+      shop.run(1, "jam", "add", 5, "Idempotency-Key", "delivery").expect(200);
+      shop.run(2, "jam", "take", 5).expect(200);
     }
   }
 }

@@ -12,6 +12,7 @@ import dev.converge.edge.client.EdgeEscrow;
 import dev.converge.edge.client.QueuedWrite;
 import dev.converge.edge.client.RefusedException;
 import dev.converge.edge.client.core.Status;
+import dev.converge.engine.event.OriginId;
 import dev.converge.entity.internal.escrow.HolderCommand;
 import dev.converge.escrow.Escrow;
 import dev.converge.escrow.EscrowCommand;
@@ -21,12 +22,14 @@ import dev.converge.node.testing.Requests.Response;
 import dev.converge.node.testing.Waits;
 import dev.converge.node.testkit.ClusterTestKit;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.RunOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
@@ -90,7 +93,11 @@ class EscrowTest {
     shop.run(1, "fresh", "add", 30, "Idempotency-Key", "delivery").expect(200);
     JsonNode state = shop.run(3, "fresh", "take", 30).expect(200).body().path("state");
     assertThat(state.toString())
-        .isEqualTo("{\"added\":30,\"sold\":30,\"available\":0,\"oversold\":0,\"shares\":{}}");
+        .isEqualTo(
+            """
+            {"added":30,"sold":30,"writtenOff":0,"transferred":0,"available":0,"oversold":0,\
+            "closed":false,"shares":{}}\
+            """);
     assertThat(refusal(shop.run(2, "fresh", "take", 1))).startsWith("sold-out: 0 units are left");
     shop.run(2, "fresh", "return", 4, "Idempotency-Key", "refund").expect(200);
     shop.run(1, "fresh", "take", 4).expect(200);
@@ -225,9 +232,26 @@ class EscrowTest {
     shop.post(1, "/v1/shares/reclaim", "{'holder':'node-2'}").expect(400);
     var forged =
         new HolderCommand.AtNode(
-            "node:node-2", "node-2", null, false, 0, new EscrowCommand.Take(1));
+            "node:node-2",
+            "node-2",
+            null,
+            false,
+            0,
+            new HolderCommand.Members(Set.of(), null),
+            new EscrowCommand.Take(1));
     assertThatThrownBy(() -> done(cluster.node(1).entities().get(Escrow.TYPE, "named").run(forged)))
         .hasMessageContaining("only an enrolled device");
+
+    // A numbered request of an application is no device's, whose sales would not be checked.
+    RunOptions numbered = RunOptions.DEFAULT.withRequest(new OriginId("~ada.1")).by("ada");
+    assertThatThrownBy(() ->
+            done(
+                cluster
+                    .node(1)
+                    .entities()
+                    .get(Escrow.TYPE, "named")
+                    .run(new EscrowCommand.Take(10), numbered)))
+        .hasMessageContaining(Escrow.SOLD_OUT);
 
     EdgeConfig stranger = EdgeConfig.in(directory.toFile()).type(new EscrowType());
     try (EdgeClient phone = shop.open(stranger, 1)) {

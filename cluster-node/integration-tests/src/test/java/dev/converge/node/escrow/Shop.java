@@ -32,8 +32,13 @@ record Shop(ClusterTestKit cluster) {
   }
 
   Response run(int node, String id, String command, long amount, String... headers) {
-    String body = "{'command':'" + command + "','amount':" + amount + "}";
-    return post(node, "/v1/entities/escrow/" + id + "?timeout=60s", body, headers);
+    return send(node, id, "'" + command + "','amount':" + amount, headers);
+  }
+
+  /** Sends a command to an escrow, given its fields after the name {@code command}. */
+  Response send(int node, String id, String fields, String... headers) {
+    String path = "/v1/entities/escrow/" + id + "?timeout=60s";
+    return post(node, path, "{'command':" + fields + "}", headers);
   }
 
   EscrowState state(int node, String id) {

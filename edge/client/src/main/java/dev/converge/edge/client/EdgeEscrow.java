@@ -1,5 +1,6 @@
 package dev.converge.edge.client;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Handling;
 import dev.converge.escrow.Escrow;
@@ -15,9 +16,16 @@ public final class EdgeEscrow extends EdgeEntity {
     super(client, name, handling);
   }
 
-  /** Returns the units that this device can sell now. */
+  /**
+   * Returns the units of this device, which it can sell now unless the escrow {@link #isClosed}.
+   */
   public long share() {
     return Math.max(0, view().value().path("shares").path(Escrow.device(client.device())).asLong());
+  }
+
+  /** Returns whether this device has learned that the escrow is closed, and so refuses sales. */
+  public boolean isClosed() {
+    return view().value().path("closed").asBoolean();
   }
 
   /** Asks for more units. The share grows by all of them or none, with a later sync. */
@@ -28,7 +36,7 @@ public final class EdgeEscrow extends EdgeEntity {
   /**
    * Sells units.
    *
-   * @throws RefusedException if the share is smaller
+   * @throws RefusedException if the share is smaller, or the escrow is closed
    */
   public Written take(long amount) {
     return write("take", amount);
@@ -37,6 +45,20 @@ public final class EdgeEscrow extends EdgeEntity {
   /** Undoes a sale, as the command {@code return}. The share grows with a later sync. */
   public Written putBack(long amount) {
     return write("return", amount);
+  }
+
+  /** Works like {@link #putBack(long)}, but counts once for each name of a sale. */
+  public Written putBack(long amount, String sale) {
+    return write(command("return", amount).put("sale", sale));
+  }
+
+  /**
+   * Removes units without a sale, also from a closed escrow.
+   *
+   * @throws RefusedException if the share is smaller
+   */
+  public Written writeOff(long amount) {
+    return write("writeOff", amount);
   }
 
   /**
@@ -49,6 +71,10 @@ public final class EdgeEscrow extends EdgeEntity {
   }
 
   private Written write(String command, long amount) {
-    return write(Json.object().put("command", command).put("amount", BigInteger.valueOf(amount)));
+    return write(command(command, amount));
+  }
+
+  private static ObjectNode command(String name, long amount) {
+    return Json.object().put("command", name).put("amount", BigInteger.valueOf(amount));
   }
 }

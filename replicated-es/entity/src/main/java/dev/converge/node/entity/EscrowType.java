@@ -14,6 +14,7 @@ import dev.converge.pekko.EntityType;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** {@code escrow}: see {@link Escrow}. A Java device registers it with {@code EdgeConfig.type}. */
 public final class EscrowType implements HostedType<EscrowCommand, EscrowEvent, EscrowState> {
@@ -25,13 +26,34 @@ public final class EscrowType implements HostedType<EscrowCommand, EscrowEvent, 
   @Override
   public EscrowCommand command(String name, Fields fields) {
     return switch (name) {
-      case "add" -> new EscrowCommand.Add(amount(fields));
+      case "add" -> {
+        long amount = amount(fields);
+        String home = optional(fields, "home");
+        yield home == null
+            ? new EscrowCommand.Add(amount)
+            : new EscrowCommand.Deliver(amount, home);
+      }
       case "take" -> new EscrowCommand.Take(amount(fields));
-      case "return" -> new EscrowCommand.Return(amount(fields));
+      case "return" -> {
+        long amount = amount(fields);
+        String sale = optional(fields, "sale");
+        yield sale == null
+            ? new EscrowCommand.Return(amount)
+            : new EscrowCommand.ReturnSale(amount, sale);
+      }
+      case "writeOff" -> new EscrowCommand.WriteOff(amount(fields));
+      case "transfer" -> new EscrowCommand.Transfer(amount(fields), fields.nonEmptyText("to"));
+      case "setHome" -> new EscrowCommand.SetHome(optional(fields, "home"));
+      case "close" -> new EscrowCommand.Close();
+      case "reopen" -> new EscrowCommand.Reopen();
       case "acquire" -> new EscrowCommand.Acquire(amount(fields));
       case "release" -> new EscrowCommand.Release(amount(fields));
       default -> throw HostedType.unknownCommand("escrow", name, String.join(", ", commands()));
     };
+  }
+
+  private static @Nullable String optional(Fields fields, String name) {
+    return fields.offers(name, Schemas::text) ? fields.nonEmptyText(name) : null;
   }
 
   private static long amount(Fields fields) {
@@ -44,53 +66,97 @@ public final class EscrowType implements HostedType<EscrowCommand, EscrowEvent, 
 
   @Override
   public List<String> commands() {
-    return List.of("add", "take", "return", "acquire", "release");
+    return List.of(
+        "add",
+        "take",
+        "return",
+        "acquire",
+        "release",
+        "writeOff",
+        "transfer",
+        "setHome",
+        "close",
+        "reopen");
   }
 
   @Override
   public ObjectNode stateSchema() {
-    return Schemas.object(
-        Map.of(
-            "added", Schemas.integer(),
-            "sold", Schemas.integer(),
-            "available", Schemas.integer(),
-            "oversold", Schemas.integer(),
-            "shares", Schemas.map(Schemas.integer())));
+    ObjectNode schema =
+        Schemas.object(
+            Map.of(
+                "added", Schemas.integer(),
+                "sold", Schemas.integer(),
+                "writtenOff", Schemas.integer(),
+                "transferred", Schemas.integer(),
+                "available", Schemas.integer(),
+                "oversold", Schemas.integer(),
+                "closed", Schemas.flag(),
+                "shares", Schemas.map(Schemas.integer())));
+    schema.withObjectProperty("properties").set("home", Schemas.text());
+    return schema;
   }
 
   @Override
   public JsonNode state(EscrowState state) {
-    return Json.object()
-        .put("added", number(state.added()))
-        .put("sold", number(state.sold()))
-        .put("available", number(state.available()))
-        .put("oversold", number(state.oversold()))
-        .set("shares", numbers(state.shares()));
+    ObjectNode node =
+        Json.object()
+            .put("added", number(state.added()))
+            .put("sold", number(state.sold()))
+            .put("writtenOff", number(state.writtenOff()))
+            .put("transferred", number(state.transferred()))
+            .put("available", number(state.available()))
+            .put("oversold", number(state.oversold()))
+            .put("closed", state.closed());
+    return with(node, "home", state.home()).set("shares", numbers(state.shares()));
   }
 
   @Override
   public JsonNode event(EscrowEvent event) {
     if (event instanceof EscrowEvent.Added it) {
-      return event("added", it.holder()).put("amount", number(it.amount()));
+      return with(event("added", it, it.amount()), "home", it.home());
     } else if (event instanceof EscrowEvent.Taken it) {
-      return event("taken", it.holder()).put("amount", number(it.amount()));
+      return with(event("taken", it, it.amount()), "hold", it.hold());
     } else if (event instanceof EscrowEvent.Returned it) {
-      return event("returned", it.holder()).put("amount", number(it.amount()));
+      return with(with(event("returned", it, it.amount()), "holder", it.by()), "sale", it.sale());
     } else if (event instanceof EscrowEvent.Acquired it) {
-      return event("acquired", it.holder()).put("amount", number(it.amount()));
+      return event("acquired", it, it.amount());
     } else if (event instanceof EscrowEvent.Released it) {
-      return event("released", it.holder()).put("amount", number(it.amount()));
-    } else if (event instanceof EscrowEvent.Reclaimed it) {
-      return event("reclaimed", it.holder());
+      return event("released", it, it.amount());
+    } else if (event instanceof EscrowEvent.WrittenOff it) {
+      return event("writtenOff", it, it.amount());
+    } else if (event instanceof EscrowEvent.Transferred it) {
+      return event("transferred", it, it.amount()).put("to", it.to());
+    } else if (event instanceof EscrowEvent.Held it) {
+      return event("held", it, it.amount()).put("hold", it.hold());
+    } else if (event instanceof EscrowEvent.Freed it) {
+      return event("freed", it, it.amount()).put("hold", it.hold());
+    } else if (event instanceof EscrowEvent.HomeSet it) {
+      return with(event("homeSet", it), "home", it.home());
+    } else if (event instanceof EscrowEvent.HandedOver) {
+      return event("handedOver", event);
+    } else if (event instanceof EscrowEvent.Closed) {
+      return event("closed", event);
+    } else if (event instanceof EscrowEvent.Reopened) {
+      return event("reopened", event);
+    } else if (event instanceof EscrowEvent.Reclaimed) {
+      return event("reclaimed", event);
     }
     EscrowEvent.Distributed it = (EscrowEvent.Distributed) event;
-    ObjectNode node = event("distributed", it.holder());
+    ObjectNode node = event("distributed", it);
     node.set("given", numbers(it.given()));
     return node.set("covered", numbers(it.covered()));
   }
 
-  private static ObjectNode event(String name, String holder) {
-    return Json.object().put("event", name).put("holder", holder);
+  private static ObjectNode event(String name, EscrowEvent event) {
+    return Json.object().put("event", name).put("holder", event.holder());
+  }
+
+  private static ObjectNode event(String name, EscrowEvent event, long amount) {
+    return event(name, event).put("amount", number(amount));
+  }
+
+  private static ObjectNode with(ObjectNode node, String field, @Nullable String value) {
+    return value == null ? node : node.put(field, value);
   }
 
   private static ObjectNode numbers(Map<String, Long> units) {

@@ -45,6 +45,9 @@ public final class LinearizableOptions {
   /** Part of the description of a type with {@link ReplaceableStates}. */
   public static final String BUILT_IN = ", built-in";
 
+  /** Follows {@link #BUILT_IN}, with the number, if the type has events of a version above 1. */
+  public static final String EVENT_VERSION = ", event version ";
+
   /** The description of a type that a node lacks. It cannot write those entities either. */
   public static final String NOT_HOSTED = "not hosted";
 
@@ -55,10 +58,10 @@ public final class LinearizableOptions {
    * One member's types.
    *
    * @param hosted null if only remembered from before the start
-   * @param builtIn those with {@link ReplaceableStates}
+   * @param builtIn the descriptions of those with {@link ReplaceableStates}
    */
   private record Known(
-      SortedSet<String> linearizable, @Nullable Set<String> hosted, Set<String> builtIn) {
+      SortedSet<String> linearizable, @Nullable Set<String> hosted, Map<String, String> builtIn) {
     boolean differsIn(EntityType<?, ?, ?> type) {
       return linearizable.contains(type.name())
           ? !type.isLinearizable()
@@ -94,7 +97,7 @@ public final class LinearizableOptions {
   private void recall(Stored last) {
     stored = last;
     last.members()
-        .forEach((member, names) -> members.put(member, new Known(names, null, Set.of())));
+        .forEach((member, names) -> members.put(member, new Known(names, null, Map.of())));
     disputed = findDisputed();
   }
 
@@ -125,8 +128,8 @@ public final class LinearizableOptions {
     linearizable.removeIf(name -> isReplacedHere(name, descriptions.getOrDefault(name, "")));
     Set<String> hosted = Set.copyOf(linearizable);
     linearizable.removeIf(name -> !isSet(descriptions.getOrDefault(name, "")));
-    Set<String> builtIn = new TreeSet<>(descriptions.keySet());
-    builtIn.removeIf(name -> !descriptions.getOrDefault(name, "").contains(BUILT_IN));
+    Map<String, String> builtIn = new TreeMap<>(descriptions);
+    builtIn.values().removeIf(description -> !description.contains(BUILT_IN));
     members.put(member, new Known(linearizable, hosted, builtIn));
     disputed = findDisputed();
     store();
@@ -170,11 +173,12 @@ public final class LinearizableOptions {
   }
 
   /**
-   * Returns whether a member is known to host a built-in type, and not a custom one of its name.
+   * Returns a member's description of a built-in type; null unless it is known to host that, and
+   * not a custom one of its name.
    */
-  public boolean hostsBuiltIn(String member, String type) {
+  public @Nullable String builtIn(String member, String type) {
     Known known = members.get(member);
-    return known != null && known.builtIn().contains(type);
+    return known == null ? null : known.builtIn().get(type);
   }
 
   /** Returns whether the option of each active member is known, and asks the others. */

@@ -2,10 +2,10 @@ package dev.converge.replica.escrow;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.event.OriginId;
 import dev.converge.engine.internal.membership.ReplicaSet;
 import dev.converge.entity.internal.escrow.Distribution;
 import dev.converge.entity.internal.escrow.HolderCommand;
+import dev.converge.entity.internal.escrow.HolderCommand.Members;
 import dev.converge.escrow.Escrow;
 import dev.converge.escrow.EscrowCommand;
 import dev.converge.escrow.EscrowState;
@@ -13,6 +13,7 @@ import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.RunOptions;
 import dev.converge.replica.entity.CommandHook;
 import dev.converge.replica.entity.EntityMsg;
 import dev.converge.replica.entity.EntityRuntime;
@@ -20,6 +21,7 @@ import dev.converge.replica.entity.LocalRef;
 import dev.converge.replica.partition.PartitionId;
 import dev.converge.replica.threads.Timeouts;
 import dev.converge.replica.wire.LogRow;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,8 +32,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -41,15 +41,15 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Escrows implements CommandHook {
-  /** Only the gateway issues such request ids, and for an escrow only to enrolled devices. */
-  private static final Pattern DEVICE_REQUEST =
-      Pattern.compile("~([A-Za-z0-9-]{1,40})\\.[0-9a-z]{1,16}\\.[0-9]+");
+  /** For the commands whose outcome does not depend on the members. */
+  private static final Members ANY_MEMBERS = new Members(Set.of(), null);
 
   final EntityRuntime runtime;
   final EntityType<EscrowCommand, ?, EscrowState> type;
   final PartitionId partition;
   final ShareRequests requests;
   final ShareKeeper keeper;
+  final UpgradedMembers upgraded;
 
   // See EscrowStatus.
   final LongAdder local = new LongAdder();
@@ -65,6 +65,7 @@ public final class Escrows implements CommandHook {
     this.partition = partition;
     this.requests = new ShareRequests(this);
     this.keeper = new ShareKeeper(this);
+    this.upgraded = new UpgradedMembers(runtime);
   }
 
   /** Returns null if the runtime does not host the built-in type. */
@@ -117,6 +118,7 @@ public final class Escrows implements CommandHook {
   @Override
   public void tick() {
     keeper.tick();
+    var _ = upgraded.outdated(); // remembers them before the node is isolated
   }
 
   @Override
@@ -167,7 +169,7 @@ public final class Escrows implements CommandHook {
    */
   Set<String> sellers() {
     Map<String, String> sellers = peers();
-    sellers.values().removeIf(peer -> !runtime.options().hostsBuiltIn(peer, type.name()));
+    sellers.values().removeIf(peer -> runtime.options().builtIn(peer, type.name()) == null);
     return sellers.keySet();
   }
 
@@ -183,15 +185,15 @@ public final class Escrows implements CommandHook {
    * @throws CommandRefusedException if it would spend the share of another holder
    * @throws EntityUnavailableException if it would spend units that this node may have sold
    */
-  EscrowCommand atNode(String id, EscrowCommand command, @Nullable OriginId request) {
+  EscrowCommand atNode(String id, EscrowCommand command, RunOptions options) {
     if (command instanceof EscrowCommand.Reclaim reclaim) {
       requireNoMember(reclaim.holder());
     }
-    Matcher device = DEVICE_REQUEST.matcher(request == null ? "" : request.value());
+    String device = deviceOf(options);
     boolean spends =
         command instanceof EscrowCommand.Acquire
             || command instanceof HolderCommand.Distribute
-            || (command instanceof EscrowCommand.Take && !device.matches());
+            || (device == null && HolderCommand.unitsOf(command) > 0);
     if (spends && runtime.parts().replicas().hasUnrecovered(type.key(id))) {
       throw new EntityUnavailableException(
           "this node may have sold its share of the escrow '%s' in writes that it cannot recover; use another node, and see the alarm 'unrecovered'"
@@ -201,10 +203,30 @@ public final class Escrows implements CommandHook {
     return new HolderCommand.AtNode(
         holder(runtime.self()),
         runtime.self().name(),
-        device.matches() ? Escrow.device(device.group(1)) : null,
-        request != null,
+        device,
+        options.request() != null,
         finalTime(),
+        command instanceof EscrowCommand.Take ? ANY_MEMBERS : knownMembers(),
         command);
+  }
+
+  /**
+   * Returns the author as a holder if it is a device. Only the gateway numbers requests under the
+   * names of their author and its run, and for an escrow only those of enrolled devices.
+   */
+  private static @Nullable String deviceOf(RunOptions options) {
+    String author = options.author();
+    String run = author == null || options.request() == null ? null : options.request().author();
+    return author != null && run != null && run.startsWith("~" + author + ".")
+        ? Escrow.device(author)
+        : null;
+  }
+
+  private Members knownMembers() {
+    Set<String> holders = new HashSet<>(members());
+    holders.add(holder(runtime.self()));
+    String outdated = upgraded.outdated();
+    return new Members(holders, outdated == null ? null : partition.nodeName(outdated));
   }
 
   private void requireNoMember(String holder) {

@@ -1,6 +1,7 @@
 package dev.converge.replica.escrow;
 
 import dev.converge.entity.internal.escrow.Distribution;
+import dev.converge.entity.internal.escrow.HolderCommand;
 import dev.converge.escrow.Escrow;
 import dev.converge.escrow.EscrowCommand;
 import dev.converge.pekko.RefusalCodes;
@@ -69,11 +70,14 @@ final class Sale implements CommandHook.Call {
     }
   }
 
-  /** An application's entity in the same batch may use the same codes. */
   private boolean lacksUnits(Throwable error) {
+    return isRefused(error, Escrow.SOLD_OUT) || isRefused(error, Escrow.HELD_ELSEWHERE);
+  }
+
+  /** An application's entity in the same batch may use the same codes. */
+  private boolean isRefused(Throwable error, String code) {
     Throwable cause = Failures.cause(error);
-    String code = RefusalCodes.of(cause);
-    return (code.equals(Escrow.SOLD_OUT) || code.equals(Escrow.HELD_ELSEWHERE))
+    return RefusalCodes.of(cause).equals(code)
         && isEscrowPart.test(cause instanceof BatchRefusedException batch ? batch.part() : 0);
   }
 
@@ -84,12 +88,11 @@ final class Sale implements CommandHook.Call {
       return given; // its entity refuses it
     }
     limit = options.limit() == null ? limit : options.limit();
-    if (command instanceof EscrowCommand.Take take) {
-      needs.put(id, take.amount());
-    } else if (command instanceof EscrowCommand.Acquire acquire) {
-      needs.put(id, acquire.amount());
+    long units = HolderCommand.unitsOf(command);
+    if (units > 0) {
+      needs.put(id, units);
     }
-    return escrows.atNode(id, command, options.request());
+    return escrows.atNode(id, command, options);
   }
 
   @Override
@@ -106,21 +109,25 @@ final class Sale implements CommandHook.Call {
       Function<Sale, CompletionStage<T>> attempt, boolean mayRepeat) {
     return Failures.attempt(() -> attempt.apply(this))
         .exceptionallyCompose(error -> {
+          // The last attempt needs time too, so that its caller gets a refusal, not a timeout.
+          Duration wait = left(limit.multipliedBy(3).dividedBy(4));
+          if (mayRepeat
+              && isRefused(error, Escrow.NOT_UPGRADED)
+              && escrows.upgraded.mayBeComplete()) {
+            return CompletableFuture.runAsync(() -> {}, pause(1 + nextRound()))
+                .thenCompose(_ -> attempt(attempt, wait.toMillis() > 1));
+          }
           // Even if it seems sold out, a peer may just have received stock.
           if (!mayRepeat || !lacksUnits(error)) {
             return CompletableFuture.failedFuture(error);
           }
-          // The last attempt needs time too, so that its caller gets a refusal, not a timeout.
-          return gather(left(limit.multipliedBy(3).dividedBy(4)))
-              .thenCompose(mayHelp -> attempt(attempt, mayHelp));
+          return gather(wait).thenCompose(mayHelp -> attempt(attempt, mayHelp));
         });
   }
 
   /** Asks for all missing units; completes with whether another round could succeed. */
   private CompletionStage<Boolean> gather(Duration wait) {
-    int rounds = repeats; // the attempts of a sale never overlap
-    repeats = rounds + 1;
-    Executor pause = pause(rounds);
+    Executor pause = pause(nextRound());
     List<String> ids = List.copyOf(needs.keySet());
     ids.forEach(id -> escrows.requests.join(id, this, needs.getOrDefault(id, 0L)));
     CompletableFuture<Boolean> mayHelp = new CompletableFuture<>();
@@ -133,6 +140,13 @@ final class Sale implements CommandHook.Call {
     return mayHelp
         .completeOnTimeout(false, wait.toNanos(), TimeUnit.NANOSECONDS)
         .thenApply(may -> may && wait.toMillis() > 1);
+  }
+
+  /** Returns the number of earlier repeats. */
+  private int nextRound() {
+    int rounds = repeats; // the attempts of a sale never overlap
+    repeats = rounds + 1;
+    return rounds;
   }
 
   /** Peers give nothing while an older sale waits there, so later rounds slow down. */

@@ -329,7 +329,13 @@ final class WriteValidator {
               lacking == null && isIntact ? Long.valueOf(Long.parseUnsignedLong(sum, 16)) : null,
               List.of(),
               until,
-              Author.of(writer));
+              isOfEscrow() ? open.device() : Author.of(writer));
+    }
+
+    /** An escrow spends the share of the device that is the command's author. */
+    private boolean isOfEscrow() {
+      HostedType<?, ?, ?> type = types.find(item.type());
+      return type != null && Escrow.is(type.type());
     }
 
     Attempt attempt(boolean isLagging) {

@@ -15,6 +15,8 @@ import dev.converge.edge.protocol.WriteName;
 import dev.converge.edge.protocol.internal.FrameCodec;
 import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.edge.protocol.internal.WriteItem.Corrected;
+import dev.converge.engine.event.OriginId;
+import dev.converge.escrow.Escrow;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.PrincipalJson;
 import dev.converge.node.security.access.User;
@@ -87,7 +89,7 @@ record ForwardedWrite(
   private CompletionStage<Optional<Verdict>> attempt(DeviceTypes types, EntityCommands commands) {
     return refusal != null
         ? commands.refuse(types.find(item.type()), item, options, refusal)
-        : commands.parse(typeIn(types), item, user).run(options);
+        : commands.parse(typeIn(types), item, user).run(optionsIn(types));
   }
 
   /** Runs the parts of a batch at the host; see {@link Commands#runTogether}. Never fails. */
@@ -96,10 +98,18 @@ record ForwardedWrite(
     return CompletableFuture.allOf()
         .thenApply(_ ->
             parts.stream()
-                .map(it -> new Commands.Part(it.typeIn(types), it.item, it.options))
+                .map(it -> new Commands.Part(it.typeIn(types), it.item, it.optionsIn(types)))
                 .toList())
         .thenCompose(typed -> commands.runTogether(typed, parts.get(0).user))
         .exceptionally(error -> parts.stream().map(it -> it.undecided(error)).toList());
+  }
+
+  /** A worker of 0.7.0 does not name the device as the author of a command to an escrow. */
+  RunOptions optionsIn(DeviceTypes types) {
+    OriginId request = options.request();
+    return request != null && options.author() == null && Escrow.is(typeIn(types).type())
+        ? options.by(WriteName.device(request.value()))
+        : options;
   }
 
   private HostedType<?, ?, ?> typeIn(DeviceTypes types) {

@@ -7,6 +7,9 @@ import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.edge.protocol.internal.WriteItem.Corrected;
+import dev.converge.engine.event.OriginId;
+import dev.converge.node.entity.EscrowType;
+import dev.converge.node.sync.partition.DeviceTypes;
 import dev.converge.pekko.RunOptions;
 import java.util.List;
 import java.util.Optional;
@@ -26,5 +29,17 @@ class ForwardedWriteTest {
             Optional.of(Verdict.refused(name, "command", "no seats").withCode("full")),
             Optional.of(Verdict.conflict(name, "place", "conflict", "concurrent")));
     assertThat(wire.decode(wire.encode(verdicts))).isEqualTo(verdicts);
+  }
+
+  @Test
+  void theHostNamesTheDeviceAsTheAuthorOfAnOlderWorkersCommandToAnEscrow() {
+    WriteName name = new WriteName("run", 1);
+    WriteItem item =
+        new WriteItem(
+            name, "escrow", "a", NullNode.instance, "", List.of(), 0, Corrected.STEADY, 0, 0, "");
+    RunOptions options = RunOptions.DEFAULT.withRequest(new OriginId(name.request("till-1")));
+    DeviceTypes types = new DeviceTypes(List.of(new EscrowType()));
+    assertThat(new ForwardedWrite(item, options, null, null).optionsIn(types))
+        .isEqualTo(options.by("till-1"));
   }
 }

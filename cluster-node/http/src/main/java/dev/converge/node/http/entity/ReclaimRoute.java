@@ -73,9 +73,10 @@ record ReclaimRoute(Entities entities, Executor blocking) {
     while (done < ids.size() && System.nanoTime() - started < PAGE_TIME.toNanos()) {
       String id = ids.get(done++);
       try {
-        long units = entities.peek(type, id).map(state -> state.share(holder)).orElse(0L);
+        EscrowState state = entities.peek(type, id).orElse(null);
         EscrowCommand command = new EscrowCommand.Reclaim(holder);
-        if (units > 0
+        if (state != null
+            && state.isReclaimable(holder)
             && !entities
                 .get(type, id)
                 .run(command, options)
@@ -83,7 +84,7 @@ record ReclaimRoute(Entities entities, Executor blocking) {
                 .join()
                 .written()
                 .isEmpty()) {
-          reclaimed.put(id, units);
+          reclaimed.put(id, Math.max(0, state.share(holder) - state.bookkeeping().held(holder)));
         }
       } catch (RuntimeException e) {
         Throwable cause = Failures.cause(e);

@@ -18,6 +18,44 @@ public sealed interface HolderCommand extends EscrowCommand.Internal {
       implements HolderCommand {}
 
   /**
+   * Sets the units of a take aside until a {@link Settle}. It is decided like that take, and must
+   * have no request id.
+   *
+   * @param hold a name that no other attempt has
+   */
+  record Hold(String hold, EscrowCommand.Take take) implements HolderCommand {}
+
+  /**
+   * Sells or frees the units of a hold, at any node that has its event. It does nothing if the hold
+   * is not open.
+   *
+   * @param isSold the same in all settlements of one hold
+   */
+  record Settle(String hold, boolean isSold) implements HolderCommand {}
+
+  /**
+   * What a node knows of the replica set.
+   *
+   * @param holders the members, as holders
+   * @param outdated a member that is not known to read events of version 2, if there is one
+   */
+  record Members(Set<String> holders, @Nullable String outdated) {}
+
+  /** Returns the units that a command needs from a share; 0 if none. */
+  static long unitsOf(Object command) {
+    if (command instanceof EscrowCommand.Take it) {
+      return it.amount();
+    } else if (command instanceof Hold it) {
+      return it.take().amount();
+    } else if (command instanceof EscrowCommand.Acquire it) {
+      return it.amount();
+    } else if (command instanceof EscrowCommand.WriteOff it) {
+      return it.amount();
+    }
+    return command instanceof EscrowCommand.Transfer it ? it.amount() : 0;
+  }
+
+  /**
    * A command as a node runs it.
    *
    * @param node that node, as a holder
@@ -32,6 +70,7 @@ public sealed interface HolderCommand extends EscrowCommand.Internal {
       @Nullable String device,
       boolean isKeyed,
       long finalTime,
+      Members members,
       EscrowCommand command)
       implements HolderCommand {}
 

@@ -122,7 +122,13 @@ final class TypeExchange {
         + StoredStates.fingerprints(type)
         + (type.states() != null && runtime.keepsHistory(type) ? ", keeps history" : "")
         + (type.isLinearizable() ? ", " + LinearizableOptions.OPTION : "")
-        + (type.states() instanceof ReplaceableStates ? LinearizableOptions.BUILT_IN : "");
+        + (type.states() instanceof ReplaceableStates ? builtIn(type) : "");
+  }
+
+  private static String builtIn(EntityType<?, ?, ?> type) {
+    int version = type.events().newestVersion();
+    return LinearizableOptions.BUILT_IN
+        + (version > 1 ? LinearizableOptions.EVENT_VERSION + version : "");
   }
 
   /** Adds settings from the node's configuration to the definition of a type. */
