@@ -4,15 +4,14 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.internal.NodeSettings;
-import dev.converge.node.config.internal.PartitionSettings;
 import dev.converge.node.config.internal.RegionSettings;
-import dev.converge.node.config.internal.RetirementSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.wiring.NodeSetup;
 import dev.converge.pekko.EntityType;
 import dev.converge.replica.clock.MachineClock;
 import dev.converge.replica.entity.ActorLink;
+import dev.converge.replica.logging.Loggers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -165,15 +164,15 @@ public final class NodeBuilder {
           .forEach(type -> ActorLink.Spawner.serializeWith(type, system, true));
     }
     try {
-      NodeConfig node = NodeSettings.complete(config.withSettings(settings));
+      NodeConfig node = config.withSettings(NodeSettings.complete(settings));
+      // The loader has reported the others.
+      node.warnings().stream()
+          .filter(warning -> !config.warnings().contains(warning))
+          .forEach(warning -> Loggers.of(NodeBuilder.class).warn("{}", warning));
       Optional<RegionSettings> region = node.region();
       // One of several partitions restarts within its node, and so do those of a worker.
-      if (restarts
-          || region.isPresent()
-          || PartitionSettings.from(node.settings()).isPartitioned()) {
-        node =
-            node.withSettings(
-                RetirementSettings.withSuspension(node.settings(), region.isPresent()));
+      if (restarts || region.isPresent() || node.layout().isPartitioned()) {
+        node = node.withSuspension();
       }
       return new NodeSetup(
           region.isPresent() ? region.get().applyTo(node) : node,

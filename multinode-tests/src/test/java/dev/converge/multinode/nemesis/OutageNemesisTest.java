@@ -10,7 +10,7 @@ import dev.converge.multinode.MultiNode;
 import dev.converge.multinode.history.Anomaly;
 import dev.converge.multinode.nemesis.Outages.Scenario;
 import dev.converge.multinode.suite.ConvergeTestNode;
-import dev.converge.node.config.internal.RetirementSettings;
+import dev.converge.node.config.NodeConfig;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,8 +58,12 @@ class OutageNemesisTest {
       Duration silence =
           settings.hasPath("replicas.retire-after")
               ? settings.getDuration("replicas.retire-after")
-              : RetirementSettings.suspendAfter(
-                  RetirementSettings.withSuspension(settings.atKey("converge"), false));
+              : NodeConfig.builder("a")
+                  .build()
+                  .withSettings(settings.withOnlyPath("replicas").atKey("converge"))
+                  .withSuspension()
+                  .replicas()
+                  .suspendAfter();
       List<Anomaly> anomalies = run(group, recorder, silence);
       String report =
           Report.of(

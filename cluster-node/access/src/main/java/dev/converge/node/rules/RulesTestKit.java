@@ -14,7 +14,6 @@ import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.Problem;
 import dev.converge.node.config.internal.AccessSettings;
 import dev.converge.node.config.internal.NodeSettings;
-import dev.converge.node.config.internal.PublicLinkSettings;
 import dev.converge.node.config.internal.RuleSettings;
 import dev.converge.node.json.Json;
 import dev.converge.node.rules.internal.Content;
@@ -62,7 +61,7 @@ public final class RulesTestKit {
         new RuleBook(
             settings, config.node().documents(), () -> wallMillis.getAsLong(), problems::add);
     AccessSettings.requireNone(problems);
-    linkedTypes = PublicLinkSettings.of(config.raw()).types();
+    linkedTypes = settings.links().types();
   }
 
   /**

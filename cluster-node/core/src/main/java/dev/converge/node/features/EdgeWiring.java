@@ -43,7 +43,7 @@ record EdgeWiring(UserGroups groups, Optional<DeviceServices> edge) {
             types.hosted(),
             types.indexes(),
             features.rules,
-            ReservedGroups.of(storage.system().settings().config()),
+            ReservedGroups.of(setup.config().rules()),
             storage.executor(),
             lifetime.ended());
     UserGroups groups =

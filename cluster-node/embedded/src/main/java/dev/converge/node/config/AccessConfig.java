@@ -60,9 +60,7 @@ public record AccessConfig(
 
   /** Reads it from {@code converge.security}. */
   static AccessConfig of(Section security) {
-    Section jwtSection = security.section("jwt");
-    Optional<JwtConfig> jwt = JwtConfig.of(jwtSection);
-    jwtSection.finish();
+    Optional<JwtConfig> jwt = JwtConfig.of(security.section("jwt"));
     security.removed("exposed", "a node never accepts anonymous writes from the network");
     security.removed("idempotency-per-caller", "idempotency keys always belong to their caller");
     return new AccessConfig(

@@ -15,24 +15,15 @@ import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
-import dev.converge.node.config.internal.AccessSettings;
-import dev.converge.node.config.internal.FileSettings;
+import dev.converge.node.config.internal.FeatureSections;
 import dev.converge.node.config.internal.HttpAccess;
-import dev.converge.node.config.internal.IndexSettings;
-import dev.converge.node.config.internal.LifetimeSettings;
-import dev.converge.node.config.internal.NetworkConfig;
 import dev.converge.node.config.internal.PartitionSettings;
-import dev.converge.node.config.internal.PublicLinkSettings;
 import dev.converge.node.config.internal.ReferenceSettings;
 import dev.converge.node.config.internal.RegionSettings;
-import dev.converge.node.config.internal.RetirementSettings;
 import dev.converge.node.config.internal.Section;
 import dev.converge.node.config.internal.StorageKeys;
-import dev.converge.node.config.internal.TimerSettings;
 import dev.converge.node.config.internal.Utf8Files;
-import dev.converge.node.config.internal.WebhookSettings;
 import dev.converge.replica.logging.Loggers;
-import dev.converge.replica.partition.PartitionLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,30 +106,6 @@ public final class ConfigLoader {
     return load("converge.*", settings, ConfigFactory.empty());
   }
 
-  /**
-   * Returns the configuration warnings for a running node, which may have been configured in code.
-   *
-   * @param settings the settings of the node's actor system
-   */
-  public static List<Problem> warnings(NodeConfig node, Config settings) {
-    Map<String, Object> built = new HashMap<>(Map.of("converge.node.name", node.name()));
-    AccessConfig access = node.access();
-    access.tokensFile().ifPresent(it -> built.put("converge.security.tokens-file", it.toString()));
-    access
-        .jwt()
-        .ifPresent(jwt -> {
-          built.put("converge.security.jwt.issuer", jwt.issuer().toString());
-          built.put("converge.security.jwt.audience", jwt.audience());
-        });
-    List<Problem> warnings = new ArrayList<>();
-    try {
-      load("converge.*", settings, ConfigFactory.parseMap(built), warnings::add);
-      return warnings;
-    } catch (InvalidConfigException e) {
-      return warnings; // the settings of an embedding program may have other keys
-    }
-  }
-
   /** Returns the document types that every local cluster declares. */
   public static Map<String, DocumentTypeConfig> localDocuments() throws InvalidConfigException {
     Config local =
@@ -168,15 +135,15 @@ public final class ConfigLoader {
     } catch (ConfigException e) {
       throw unreadable(source, e);
     }
-    List<Problem> problems = new ArrayList<>();
     ConfigValue root = raw.root().get("converge");
     if (!(root instanceof ConfigObject object)) {
       throw new InvalidConfigException(source + ": converge must be an object, not " + root);
     }
-    Section converge = new Section(object, "converge", problems, warnings);
+    Section converge = new Section(object);
     LoadedConfig loaded = read(converge, raw);
-    if (!problems.isEmpty()) {
-      throw new InvalidConfigException(source, problems);
+    converge.warnings().forEach(warnings);
+    if (!converge.problems().isEmpty()) {
+      throw new InvalidConfigException(source, converge.problems());
     }
     return loaded;
   }
@@ -258,14 +225,6 @@ public final class ConfigLoader {
     }
 
     Section link = converge.section("link");
-    Section actors = converge.section("actors");
-    NetworkConfig network = new NetworkConfig(link, actors);
-    // Not an error: the packages set this port, and released settings may use it otherwise.
-    if (network.actorsPort() != 0
-        && List.of(http.port(), remote.port()).contains(network.actorsPort())) {
-      actors.warning("port", "is also the HTTP or remote port, so a free port is used");
-    }
-    actors.finish();
     if (link.has("secret")) {
       link.text(
           "secret",
@@ -273,21 +232,13 @@ public final class ConfigLoader {
           "must have at least 16 characters",
           "");
     }
-    String previous =
-        link.has("previous-secret")
-            ? link.text(
-                "previous-secret",
-                text -> text.isEmpty() || text.equals("none") || text.length() >= 16,
-                "must have at least 16 characters, or be none",
-                "")
-            : "";
-    if (!previous.isEmpty()) {
-      link.warning(
+    if (link.has("previous-secret")) {
+      link.text(
           "previous-secret",
-          "is set, so nodes %s are accepted too; remove it once all nodes have the new secret"
-              .formatted(previous.equals("none") ? "without a secret" : "with the old secret"));
+          text -> text.isEmpty() || text.equals("none") || text.length() >= 16,
+          "must have at least 16 characters, or be none",
+          "");
     }
-    link.finish();
 
     // Only validated here: MemoryBudget reads it from the actor system's settings.
     Section memory = converge.section("memory");
@@ -305,21 +256,9 @@ public final class ConfigLoader {
     boolean faultsEnabled = faults.flag("enabled");
     faults.finish();
     Map<String, DocumentTypeConfig> documents = documents(converge.section("documents"));
-    // Only validated here: NodeConfig reads them from its settings.
-    IndexSettings.read(converge.section("indexes"), documents);
-    LifetimeSettings.read(converge.section("lifetimes"), documents);
-    boolean hasRules = AccessSettings.check(converge.section("access"), documents);
     EntitiesConfig entities = StorageKeys.entities(converge.section("entities"));
     DatabaseConfig database =
         StorageKeys.database(converge.section("database"), RegionSettings.firstDatabase(raw));
-    Optional<RegionSettings> region = RegionSettings.read(converge, name, database);
-    network.checkJournal(actors, database, region.isPresent());
-    Section partitions = converge.section("partitions");
-    PartitionLayout layout = PartitionSettings.read(partitions);
-    TimerSettings.read(converge.section("timers"));
-    FileSettings.read(converge.section("files"));
-    RetirementSettings.read(converge.section("replicas"));
-    WebhookSettings.read(converge.section("webhooks"));
     Section store = converge.section("store");
     boolean isStoreDurable = store.flag("durability");
     List<Expiry> storeExpiry = StorageKeys.expiry(store);
@@ -333,11 +272,10 @@ public final class ConfigLoader {
     Optional<TlsConfig> tls =
         security.isOff("tls") ? Optional.empty() : TlsConfig.of(security.section("tls"));
     AccessConfig whoMayWhat = AccessConfig.of(security);
-    if (hasRules) {
-      AccessSettings.checkCallers(security, whoMayWhat);
-    }
-    PublicLinkSettings.read(security.section("public-links"), converge.section("access").names());
-    security.finish();
+    FeatureSections sections =
+        FeatureSections.read(
+            converge, raw, new FeatureSections.Basis(name, documents, database, whoMayWhat));
+    finishShared(converge);
     Section tracingSection = converge.section("tracing");
     TracingConfig tracing = TracingConfig.of(tracingSection);
     tracingSection.finish();
@@ -361,11 +299,31 @@ public final class ConfigLoader {
             .access(whoMayWhat)
             .drainTime(drainTime)
             .tracing(tracing)
-            .settings(raw);
+            .settings(raw)
+            .sections(sections);
     tls.ifPresent(config::tls);
-    NodeConfig built = region.isPresent() ? region.get().applyTo(config.build()) : config.build();
-    PartitionSettings.conflict(layout, built).ifPresent(what -> partitions.problem("count", what));
-    return new LoadedConfig(built, stopTimeout.plus(drainTime));
+    NodeConfig built = config.build();
+    PartitionSettings.conflict(built)
+        .ifPresent(what -> converge.section("partitions").problem("count", what));
+    return new LoadedConfig(
+        built.region().map(region -> region.applyTo(built)).orElse(built),
+        stopTimeout.plus(drainTime));
+  }
+
+  /**
+   * Reports the unknown keys of the sections that {@link FeatureSections} reads without doing so.
+   */
+  private static void finishShared(Section converge) {
+    converge.section("link").finish();
+    converge.section("actors").finish();
+    Section replicas = converge.section("replicas");
+    replicas.removed("require-membership", "a node with peers always waits until it is a member");
+    replicas.finish();
+    Section documents = converge.section("documents");
+    documents.names().forEach(type -> documents.section(type).finish());
+    Section security = converge.section("security");
+    security.section("jwt").finish();
+    security.finish();
   }
 
   private static String name(Section section) {
@@ -386,11 +344,6 @@ public final class ConfigLoader {
       section.problem(
           "host",
           "must be the address that peers connect to, not the wildcard \"" + endpoint.host() + '"');
-    }
-    if (endpoint.host().contains("_")) {
-      section.warning(
-          "host",
-          "contains an underscore, which Pekko Cluster rejects; use an alias or an IP address");
     }
     return endpoint;
   }
@@ -470,8 +423,6 @@ public final class ConfigLoader {
               rules.choice("on-create-create", OnCreateCreate.values()),
               sealed(rules));
       documents.put(type, policy);
-      AccessSettings.checkDocument(rules, policy);
-      rules.finish();
     }
     return documents;
   }

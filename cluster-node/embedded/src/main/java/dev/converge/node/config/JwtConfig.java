@@ -1,12 +1,8 @@
 package dev.converge.node.config;
 
 import dev.converge.node.config.internal.Section;
-import dev.converge.node.security.template.ScopeTemplates;
 import java.net.URI;
-import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The settings for accepting JSON Web Tokens from an OpenID Connect (OIDC) provider. Immutable.
@@ -40,11 +36,8 @@ public record JwtConfig(
     String roles = claim(jwt, "roles");
     String keys = claim(jwt, "keys");
     String types = claim(jwt, "types");
-    // Only validated here: the access guard reads these from the actor system's settings.
-    checkTemplates(jwt, "user-keys", false);
-    checkTemplates(jwt, "user-types", true);
     jwt.removed("require-scopes", "a token never gets more than its scopes and the access rules");
-    checkRules(jwt);
+
     if (!jwt.has("issuer") && !jwt.has("audience") && !jwt.has("jwks")) {
       return Optional.empty();
     }
@@ -60,47 +53,6 @@ public record JwtConfig(
             roles,
             keys,
             types));
-  }
-
-  private static void checkTemplates(Section jwt, String key, boolean areTypes) {
-    List<String> templates = jwt.texts(key, _ -> true, "must be a list of scopes");
-    ScopeTemplates.problem(templates, areTypes).ifPresent(problem -> jwt.problem(key, problem));
-  }
-
-  private static void checkRules(Section jwt) {
-    String values = "must be a list of values of the roles claim";
-    Section names = jwt.section("role-names");
-    for (String role : List.of("read", "write", "operate")) {
-      names.texts(role, text -> !text.isBlank(), values);
-    }
-    names.finish();
-    jwt.texts("unrestricted", text -> !text.isBlank(), values);
-    jwt.text(
-        "default-role",
-        Set.of("none", "read", "write")::contains,
-        "must be one of none, read, write",
-        "none");
-    jwt.text(
-        "audience-claim",
-        Set.of("aud", "client_id")::contains,
-        "must be one of aud, client_id",
-        "aud");
-    for (String key : List.of("groups", "email", "email-verified")) {
-      if (jwt.has(key)) {
-        var unused = claim(jwt, key);
-      }
-    }
-    jwt.texts("claims", text -> !text.isBlank(), "must be a list of names of claims");
-    if (jwt.has("authorities")) {
-      var unused = jwt.path("authorities", "must be the path of a PEM file");
-    }
-    if (jwt.has("device-lifetime")) {
-      jwt.duration(
-          "device-lifetime",
-          Duration.ofMinutes(1),
-          Duration.ofDays(36_500),
-          "must be a duration from 1m to 36500d");
-    }
   }
 
   private static String claim(Section jwt, String key) {

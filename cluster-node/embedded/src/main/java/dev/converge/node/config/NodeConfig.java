@@ -2,13 +2,14 @@ package dev.converge.node.config;
 
 import com.typesafe.config.Config;
 import dev.converge.crdt.internal.InternalApi;
+import dev.converge.node.config.internal.FeatureSections;
 import dev.converge.node.config.internal.FileSettings;
 import dev.converge.node.config.internal.HttpAccess;
-import dev.converge.node.config.internal.IndexSettings;
 import dev.converge.node.config.internal.LifetimeSettings;
 import dev.converge.node.config.internal.NetworkConfig;
 import dev.converge.node.config.internal.PartitionSettings;
 import dev.converge.node.config.internal.RegionSettings;
+import dev.converge.node.config.internal.RetirementSettings;
 import dev.converge.node.config.internal.RuleSettings;
 import dev.converge.node.config.internal.TimeFactor;
 import dev.converge.node.config.internal.TimerSettings;
@@ -45,8 +46,8 @@ import java.util.Set;
  * @param access the authentication and authorization settings
  * @param tracing the content of trace spans
  * @param drainTime how long a stopping node keeps serving while it fails its readiness check
- * @param settings the keys of the other sections, and Pekko's; not part of the API. A section is
- *     validated when a file is loaded, and again when it is read
+ * @param sections the validated sections of the other features; not part of the API
+ * @param settings the source of those sections, and Pekko's settings; not part of the API
  */
 public record NodeConfig(
     String name,
@@ -68,6 +69,7 @@ public record NodeConfig(
     AccessConfig access,
     TracingConfig tracing,
     Duration drainTime,
+    @InternalApi FeatureSections sections,
     @InternalApi Config settings) {
   /** The default of {@code maxValueBytes}: 32 MiB. */
   public static final int MAX_VALUE_BYTES = 32 << 20;
@@ -95,70 +97,97 @@ public record NodeConfig(
     return new NodeConfigBuilder(this);
   }
 
-  /** Returns a copy with other {@link #settings}. */
+  /**
+   * Returns a copy with other {@link #settings}.
+   *
+   * @throws IllegalArgumentException if they are invalid, or conflict with another component
+   */
   @InternalApi
   public NodeConfig withSettings(Config other) {
-    return toBuilder().settings(other).build();
+    NodeConfig node = toBuilder().settings(other).build();
+    PartitionSettings.conflict(node)
+        .ifPresent(what -> {
+          throw new IllegalArgumentException("converge.partitions.count " + what);
+        });
+    return node;
+  }
+
+  /** Returns a copy for a node that can return from a suspension by itself. */
+  @InternalApi
+  public NodeConfig withSuspension() {
+    return toBuilder().sections(sections.withSuspension()).build();
   }
 
   /** Returns the region of a worker; empty for any other node. */
   @InternalApi
   public Optional<RegionSettings> region() {
-    return RegionSettings.from(this);
+    return sections.region();
   }
 
   /** Returns {@code converge.partitions}. */
   @InternalApi
   public PartitionLayout layout() {
-    return PartitionSettings.from(this);
+    return sections.layout();
   }
 
   /** Returns {@code converge.link} and {@code converge.actors}. */
   @InternalApi
   public NetworkConfig network() {
-    return NetworkConfig.from(settings);
+    return sections.network();
+  }
+
+  /** Returns {@code converge.replicas}. */
+  @InternalApi
+  public RetirementSettings replicas() {
+    return sections.replicas();
   }
 
   /** Returns {@code converge.access}, and what its rules depend on. */
   @InternalApi
-  public RuleSettings rules() throws InvalidConfigException {
-    return RuleSettings.from(this);
+  public RuleSettings rules() {
+    return sections.rules();
   }
 
   /** Returns {@code converge.indexes}. */
   @InternalApi
   public Map<String, Map<String, List<String>>> indexes() {
-    return IndexSettings.from(this);
+    return sections.indexes();
   }
 
   /** Returns {@code converge.lifetimes}. */
   @InternalApi
   public Map<String, LifetimeSettings> lifetimes() {
-    return LifetimeSettings.from(this);
+    return sections.lifetimes();
   }
 
   /** Returns {@code converge.timers}. */
   @InternalApi
   public TimerSettings timers() {
-    return TimerSettings.from(settings);
+    return sections.timers();
   }
 
   /** Returns {@code converge.webhooks}. */
   @InternalApi
   public List<WebhookSettings> webhooks() {
-    return WebhookSettings.from(settings);
+    return sections.webhooks();
   }
 
   /** Returns {@code converge.files}. */
   @InternalApi
   public FileSettings files() {
-    return FileSettings.from(settings);
+    return sections.files();
   }
 
   /** Returns the factors by which a test shortens timeouts. */
   @InternalApi
   public TimeFactor timeFactor() {
-    return TimeFactor.from(settings);
+    return sections.timeFactor();
+  }
+
+  /** Returns the settings that are valid, but unsafe or probably unintended. */
+  @InternalApi
+  public List<Problem> warnings() {
+    return sections.warnings();
   }
 
   /** Shows the addresses and the main sections, but not {@link #settings}, which has secrets. */

@@ -8,6 +8,7 @@ import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Expiry;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.config.internal.FeatureSections;
 import dev.converge.node.config.internal.HttpAccess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link NodeConfig}, with the same defaults as a configuration file. Not thread-safe. */
 public final class NodeConfigBuilder {
@@ -38,6 +40,9 @@ public final class NodeConfigBuilder {
   private TracingConfig tracing = TracingConfig.DEFAULT;
   private Duration drainTime = Duration.ZERO;
   private Config settings = ConfigFactory.empty();
+
+  /** Null until they are read, and after a change to anything that they were checked against. */
+  private @Nullable FeatureSections sections;
 
   NodeConfigBuilder(String name) {
     if (!ReplicaId.isValidName(name)) {
@@ -69,6 +74,7 @@ public final class NodeConfigBuilder {
     this.tracing = from.tracing();
     this.drainTime = from.drainTime();
     this.settings = from.settings();
+    this.sections = from.sections();
   }
 
   @InternalApi
@@ -125,7 +131,7 @@ public final class NodeConfigBuilder {
 
   /** Sets the declared document types by name. */
   public NodeConfigBuilder documents(Map<String, DocumentTypeConfig> types) {
-    this.documents = types;
+    this.documents = replacing(documents, types);
     return this;
   }
 
@@ -137,7 +143,7 @@ public final class NodeConfigBuilder {
 
   /** Sets the database for entities and the store. */
   public NodeConfigBuilder database(DatabaseConfig where) {
-    this.database = where;
+    this.database = replacing(database, where);
     return this;
   }
 
@@ -183,7 +189,7 @@ public final class NodeConfigBuilder {
 
   /** Sets the authentication and authorization settings. */
   public NodeConfigBuilder access(AccessConfig who) {
-    this.access = who;
+    this.access = replacing(access, who);
     return this;
   }
 
@@ -200,11 +206,28 @@ public final class NodeConfigBuilder {
   }
 
   NodeConfigBuilder settings(Config all) {
-    this.settings = all;
+    this.settings = replacing(settings, all);
     return this;
   }
 
-  /** Builds the configuration, which {@code ConvergeNode.start} validates. */
+  NodeConfigBuilder sections(FeatureSections validated) {
+    this.sections = validated;
+    return this;
+  }
+
+  private <T> T replacing(T old, T value) {
+    if (!old.equals(value)) {
+      sections = null;
+    }
+    return value;
+  }
+
+  /**
+   * Builds the configuration, which {@code ConvergeNode.start} validates.
+   *
+   * @throws IllegalArgumentException if a change to a loaded configuration conflicts with the rest
+   *     of its file
+   */
   public NodeConfig build() {
     return new NodeConfig(
         name,
@@ -226,6 +249,10 @@ public final class NodeConfigBuilder {
         access,
         tracing,
         drainTime,
+        sections != null
+            ? sections
+            : FeatureSections.of(
+                settings, new FeatureSections.Basis(name, documents, database, access)),
         settings);
   }
 

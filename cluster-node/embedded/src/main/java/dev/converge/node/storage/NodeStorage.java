@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.internal.RetirementSettings;
 import dev.converge.node.store.internal.StoreDatabase;
 import dev.converge.node.store.internal.StoreExpiry;
 import dev.converge.pekko.Entities;
@@ -209,10 +208,10 @@ public final class NodeStorage {
         ReplicasSettings.DEFAULT
             .withGrace(config.timeFactor().timeout(ReplicasSettings.DEFAULT.grace()))
             .withOfflineHorizon(offlineHorizon(raw))
-            .retiringAfter(RetirementSettings.retireAfter(raw))
-            .suspendingAfter(RetirementSettings.suspendAfter(raw))
-            .releasingAfter(RetirementSettings.releaseAfter(raw))
-            .withMaxClockLead(RetirementSettings.maxClockLead(raw))
+            .retiringAfter(config.replicas().retireAfter())
+            .suspendingAfter(config.replicas().suspendAfter())
+            .releasingAfter(config.replicas().releaseAfter())
+            .withMaxClockLead(config.replicas().maxClockLead())
             .requiringSet(true)
             .promisingEvery(config.entities().promiseInterval())
             .flushed(isFlushed(config))

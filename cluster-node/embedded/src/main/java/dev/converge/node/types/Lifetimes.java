@@ -3,7 +3,6 @@ package dev.converge.node.types;
 import dev.converge.entity.internal.EntityLifetime;
 import dev.converge.entity.internal.builtin.BuiltInLifetimes;
 import dev.converge.entity.internal.builtin.DocumentType;
-import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.internal.AccessSettings;
 import dev.converge.node.config.internal.LifetimeSettings;
@@ -88,13 +87,8 @@ public final class Lifetimes {
    * parent.
    */
   private static void requireNoHeirs(String type, boolean expires, NodeConfig node) {
-    AccessSettings access;
-    try {
-      access = AccessSettings.from(node);
-    } catch (InvalidConfigException e) {
-      return; // the compilation of the rules reports it if the node needs them
-    }
-    access
+    node.rules()
+        .access()
         .rules()
         .forEach((heir, rules) -> {
           boolean isChild = !rules.containsKey(AccessSettings.LIKE);

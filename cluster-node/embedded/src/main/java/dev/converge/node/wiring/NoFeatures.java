@@ -2,9 +2,7 @@ package dev.converge.node.wiring;
 
 import dev.converge.entity.internal.EntityLifetime;
 import dev.converge.node.config.EdgeConfig;
-import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.internal.AccessSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.index.internal.IndexDefinition;
 import dev.converge.node.lifecycle.StartupException;
@@ -41,11 +39,7 @@ record NoFeatures(NodeSetup setup) implements NodeFeatures {
         config.access().tokensFile().isPresent() || config.access().jwt().isPresent(),
         "authentication");
     refuse(setup.config().files().isEnabled(), "converge.files");
-    try {
-      refuse(!AccessSettings.from(config).isEmpty(), "an access rule or a schema");
-    } catch (InvalidConfigException e) {
-      throw new StartupException(setup.name() + " cannot start: " + e.getMessage(), e);
-    }
+    refuse(!config.rules().access().isEmpty(), "an access rule or a schema");
   }
 
   @Override

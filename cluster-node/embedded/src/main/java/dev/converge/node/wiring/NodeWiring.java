@@ -4,7 +4,6 @@ import dev.converge.node.ConvergeNode;
 import dev.converge.node.cluster.internal.Exposure;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.internal.NetworkConfig;
-import dev.converge.node.config.internal.RetirementSettings;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.lifecycle.internal.DataFolderLock;
 import dev.converge.node.lifecycle.internal.OptionalLibrary;
@@ -49,8 +48,7 @@ public record NodeWiring(
           setup.name() + " cannot start: " + String.join(". Also, ", exposed));
     }
     features.check();
-    // An invalid value must stop the node, not one partition.
-    RetirementSettings.check(config.settings());
+
     DataFolderLock lock = DataFolderLock.acquire(config.dataDir());
     lifetime.add("data directory lock", lock::close);
     config

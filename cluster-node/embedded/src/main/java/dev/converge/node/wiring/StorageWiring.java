@@ -100,10 +100,6 @@ public record StorageWiring(
 
   private static Config jdbcJournal(NodeConfig config, NetworkConfig network)
       throws StartupException {
-    DatabaseConfig database = network.actorsDatabase().orElse(config.database());
-    if (database.kind() != DatabaseConfig.Kind.POSTGRESQL) {
-      throw new StartupException("converge.actors.journal " + NetworkConfig.JDBC_NEEDS);
-    }
     return RegionProvider.load("converge.actors.journal = jdbc")
         .actorJournal(actorsServer(config, network));
   }

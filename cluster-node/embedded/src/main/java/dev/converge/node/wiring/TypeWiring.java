@@ -2,7 +2,6 @@ package dev.converge.node.wiring;
 
 import dev.converge.entity.internal.EntityLifetime;
 import dev.converge.entity.internal.StorableTypes;
-import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.internal.AccessSettings;
 import dev.converge.node.entity.HostedType;
@@ -94,12 +93,8 @@ public record TypeWiring(
 
   /** Tells the types whose entities can be below others of the same type. */
   private static Predicate<String> nestedTypes(NodeSetup setup) {
-    try {
-      AccessSettings access = AccessSettings.from(setup.config());
-      return type -> access.ancestorsOf(type).contains(type);
-    } catch (InvalidConfigException e) {
-      return _ -> false; // startRules reports it if the node needs the rules
-    }
+    AccessSettings access = setup.config().rules().access();
+    return type -> access.ancestorsOf(type).contains(type);
   }
 
   private static BooleanSupplier watchLag(

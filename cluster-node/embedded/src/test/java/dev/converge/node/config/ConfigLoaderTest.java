@@ -14,6 +14,7 @@ import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.config.internal.HttpAccess;
+import dev.converge.node.config.internal.NodeSettings;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -619,5 +620,39 @@ class ConfigLoaderTest {
     assertThat(node.files().isEnabled()).isTrue();
     assertThat(node.layout().count()).isEqualTo(4);
     assertThat(node.toString()).doesNotContain("sixteen-characters");
+  }
+
+  @Test
+  void theSectionsAreReadOnceUnlessTheirSettingsChange() throws Exception {
+    NodeConfig node = load("converge { node.name = a, timers.max-rate = 7 }").node();
+    NodeConfig moved = NodeSettings.complete(node.toBuilder().ports(1, 2).build());
+    Config other = ConfigFactory.parseString("converge.timers.max-rate = 8");
+
+    assertThat(moved.timers()).isSameAs(node.timers());
+    assertThat(node.withSettings(other).timers().maxRate()).isEqualTo(8);
+  }
+
+  @Test
+  void aProgramsSettingsAreValidatedTogetherAndAtOnce() {
+    Config settings =
+        ConfigFactory.parseString(
+            "converge { timers.max-rate = 0, files.quota = 0, actors.journal = jdbc }");
+
+    assertThatThrownBy(() -> NodeConfig.builder("a").build().withSettings(settings))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll(
+            "converge.timers.max-rate must be",
+            "converge.files.quota must be",
+            "converge.actors.journal can be jdbc only");
+  }
+
+  @Test
+  void aChangedComponentIsCheckedAgainstTheLoadedSections() throws Exception {
+    NodeConfig node =
+        load("converge { node.name = a, documents.note {}, lifetimes.note.expire-at = due }")
+            .node();
+
+    assertThatThrownBy(() -> node.toBuilder().documents(Map.of()).build())
+        .hasMessageContaining("expire-at applies only to the types in converge.documents");
   }
 }

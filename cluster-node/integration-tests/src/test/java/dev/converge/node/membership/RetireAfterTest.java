@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.DatabaseConfig;
-import dev.converge.node.config.internal.RetirementSettings;
+import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.TestClock;
 import dev.converge.node.testing.Requests;
@@ -23,13 +23,16 @@ class RetireAfterTest {
   private static final int ORDERS = 12;
 
   private static Duration read(String value) {
-    return RetirementSettings.retireAfter(
-        ConfigFactory.parseString("converge.replicas.retire-after = " + value));
+    return NodeConfig.builder("a")
+        .build()
+        .withSettings(ConfigFactory.parseString("converge.replicas.retire-after = " + value))
+        .replicas()
+        .retireAfter();
   }
 
   @Test
   void theSettingIsOffByDefaultAndHasAMinimum() {
-    assertThat(RetirementSettings.retireAfter(ConfigFactory.empty())).isZero();
+    assertThat(NodeConfig.builder("a").build().replicas().retireAfter()).isZero();
     assertThat(read("off")).isZero();
     assertThat(read("10m")).isEqualTo(Duration.ofMinutes(10));
     for (String invalid : new String[] {"0s", "9s", "on"}) {

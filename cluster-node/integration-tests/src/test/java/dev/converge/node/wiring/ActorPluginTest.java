@@ -16,7 +16,6 @@ import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
-import dev.converge.node.config.internal.NetworkConfig;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.testing.FirstStart;
 import dev.converge.node.testing.LogCapture;
@@ -167,8 +166,7 @@ class ActorPluginTest {
     String settings =
         "converge { node.name = a, actors.port = 25552, " + section + ".port = 25552 }";
     LoadedConfig loaded = ConfigLoader.load(ConfigFactory.parseString(settings));
-    Config own =
-        ActorSettings.ofPlugins(loaded.node(), NetworkConfig.from(loaded.raw())).orElseThrow();
+    Config own = ActorSettings.ofPlugins(loaded.node(), loaded.node().network()).orElseThrow();
     assertThat(own.getInt("pekko.remote.artery.canonical.port")).isZero();
   }
 
@@ -180,7 +178,8 @@ class ActorPluginTest {
             .peers(List.of(new Peer("b", new Endpoint(peerHost, 25552))))
             .build();
     Config raw = ConfigFactory.parseString(settings);
-    return ActorSettings.ofPlugins(config.withSettings(raw), NetworkConfig.from(raw))
+    NodeConfig node = config.withSettings(raw);
+    return ActorSettings.ofPlugins(node, node.network())
         .map(own -> own.getString("pekko.remote.artery.bind.hostname"));
   }
 

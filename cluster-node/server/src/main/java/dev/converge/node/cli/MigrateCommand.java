@@ -5,7 +5,6 @@ import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.internal.PartitionSettings;
 import dev.converge.node.config.internal.RegionSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.ReadyMadeTypes;
@@ -175,7 +174,7 @@ final class MigrateCommand implements Callable<Integer> {
       }
       NodeConfig node = loaded.node();
       Optional<RegionSettings> region = node.region();
-      PartitionLayout layout = PartitionSettings.from(loaded.raw());
+      PartitionLayout layout = node.layout();
       if (isReplicated) {
         return OfflineMigration.runReplicated(
             node,

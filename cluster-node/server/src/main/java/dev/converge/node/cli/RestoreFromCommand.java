@@ -11,7 +11,6 @@ import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
-import dev.converge.node.config.internal.PartitionSettings;
 import dev.converge.node.features.OfflineRestore;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.storage.RestoreTarget;
@@ -99,7 +98,7 @@ final class RestoreFromCommand implements Callable<Integer> {
     Instant moment = moment();
     LoadedConfig loaded = ConfigLoader.load(config);
     NodeConfig node = loaded.node();
-    PartitionLayout layout = layout(PartitionSettings.from(loaded.raw()));
+    PartitionLayout layout = layout(node.layout());
     try {
       if (!isDryRun) {
         RestoreTarget.requireEmpty(node, layout);

@@ -25,7 +25,6 @@ import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
-import dev.converge.node.config.internal.PartitionSettings;
 import dev.converge.node.features.OfflineRestore;
 import dev.converge.node.json.Json;
 import dev.converge.node.testing.ListPages;
@@ -305,14 +304,9 @@ public final class ClockedCluster implements AutoCloseable {
     if (regions.isEmpty()) {
       OfflineRestore.run(first, file, BackupContents.check(file), until);
     } else {
-      Config region = regions.get().settings(first);
+      NodeConfig worker = first.withSettings(regions.get().settings(first));
       OfflineRestore.run(
-          first,
-          first.withSettings(region).region(),
-          PartitionSettings.from(region),
-          file,
-          BackupContents.check(file),
-          until);
+          first, worker.region(), worker.layout(), file, BackupContents.check(file), until);
     }
   }
 

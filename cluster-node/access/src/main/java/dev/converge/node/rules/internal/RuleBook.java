@@ -67,7 +67,7 @@ public final class RuleBook {
       Consumer<Problem> problems) {
     types = Collections.unmodifiableSet(new TreeSet<>(settings.access().rules().keySet()));
     layout = settings.layout();
-    reserved = ReservedGroups.of(settings.resolved());
+    reserved = ReservedGroups.of(settings);
     hash = types.isEmpty() ? "" : hashOf(settings.access().rules());
     if (!types.isEmpty()) {
       RuleCompiler compiler = new RuleCompiler(wallMillis);
@@ -89,7 +89,7 @@ public final class RuleBook {
         relate(type, entry.getValue(), settings);
       }
     }
-    for (Map.Entry<String, Source> entry : settings.access().schemas().entrySet()) {
+    for (Map.Entry<String, Source> entry : settings.access().readSchemas(problems).entrySet()) {
       Source source = entry.getValue();
       try {
         SealedFields sealed = sealed(documents.get(entry.getKey()));

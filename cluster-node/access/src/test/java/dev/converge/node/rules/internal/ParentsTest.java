@@ -219,7 +219,7 @@ class ParentsTest {
           "converge { node.name = a, documents.page { resolver = last-edit-wins, %s } }"
               .formatted(policy);
       LoadedConfig config = ConfigLoader.load(ConfigFactory.parseString(settings));
-      assertThat(ConfigLoader.warnings(config.node(), config.raw()))
+      assertThat(config.node().warnings())
           .filteredOn(it -> it.toString().contains("has no effect with last-edit-wins"))
           .hasSize(policy.isEmpty() ? 0 : 1);
     }

@@ -6,7 +6,6 @@ import dev.converge.node.config.AccessConfig.WithoutToken;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.TlsConfig;
-import dev.converge.node.config.internal.AccessSettings;
 import dev.converge.replica.connection.Secret;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,9 +40,7 @@ public final class Exposure {
                   + " converge.security.tokens-file = tokens.conf")
               .formatted(config.http()));
     }
-    if (hasHttp
-        && config.access().jwt().isEmpty()
-        && !AccessSettings.types(config.settings()).isEmpty()) {
+    if (hasHttp && config.access().jwt().isEmpty() && !config.rules().access().rules().isEmpty()) {
       problems.add(
           "converge.access would restrict no caller, because it applies to the users of an identity"
               + " provider; set converge.security.jwt.issuer and audience, or use converge local"

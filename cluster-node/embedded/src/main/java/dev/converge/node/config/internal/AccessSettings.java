@@ -1,25 +1,20 @@
 package dev.converge.node.config.internal;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigObject;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.AccessConfig.WithoutToken;
 import dev.converge.node.config.InvalidConfigException;
-import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.config.Problem;
-import dev.converge.replica.partition.PartitionLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -27,18 +22,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * The access rules of {@code converge.access} and the schemas of {@code converge.documents}, not
  * compiled yet.
  *
  * @param rules the rules by type and key, such as {@code readers} or {@code like}; both sorted
- * @param schemas the JSON Schemas by document type
+ * @param schemas the inline JSON Schemas by document type
+ * @param schemaFiles the absolute paths of the other schemas, which most commands need not read
  * @param maxLag how long a node without a majority serves users; empty for no limit
  */
 public record AccessSettings(
     Map<String, Map<String, Source>> rules,
     Map<String, Source> schemas,
+    Map<String, Source> schemaFiles,
     Optional<Duration> maxLag) {
   /** The key that names the type whose rules a type follows. */
   public static final String LIKE = "like";
@@ -54,7 +52,6 @@ public record AccessSettings(
   private static final String READERS = "readers";
   private static final String ON_PARENT_DELETED = "on-parent-deleted";
 
-  private static final String PATH = "converge.access";
   private static final String MAX_LAG = "max-lag";
   private static final String SCHEMA = "schema";
   private static final String SCHEMA_VALUES =
@@ -75,47 +72,50 @@ public record AccessSettings(
     }
   }
 
-  /** Reads a node's settings and schema files. */
-  public static AccessSettings from(NodeConfig node) throws InvalidConfigException {
-    return read(node).access();
-  }
-
-  static RuleSettings read(NodeConfig node) throws InvalidConfigException {
-    Config all =
-        Section.resolved(node.settings().withFallback(ConfigFactory.parseString("converge {}")));
-    List<Problem> problems = new ArrayList<>();
-    Section converge = new Section(all.getObject("converge"), "converge", problems, _ -> {});
-    Section access = converge.section("access");
-    Map<String, Map<String, Source>> rules = rules(access, node.documents());
-    RuleSettings settings =
-        new RuleSettings(
-            new AccessSettings(
-                rules,
-                schemas(converge.section("documents"), node.documents().keySet()),
-                maxLag(access)),
-            cascading(converge.section("documents"), rules, node.documents().keySet()),
-            rules.values().stream().anyMatch(type -> type.containsKey(PARENT_ID))
-                ? PartitionSettings.from(node.settings())
-                : PartitionLayout.SINGLE,
-            all);
-    if (!rules.isEmpty()) {
-      checkCallers(converge.section("security"), node.access());
+  static AccessSettings read(
+      Section access, Section documents, Map<String, DocumentTypeConfig> declared) {
+    Map<String, Source> schemas = new TreeMap<>();
+    Map<String, Source> files = new TreeMap<>();
+    for (String type : documents.names()) {
+      Section document = documents.section(type);
+      if (document.has(SCHEMA) && !declared.containsKey(type)) {
+        document.problem(SCHEMA, "belongs to no document type of this node's configuration");
+      } else if (document.has(SCHEMA)) {
+        Optional<String> json = document.json(SCHEMA);
+        String text =
+            json.orElseGet(() -> document.path(SCHEMA, SCHEMA_VALUES).toAbsolutePath().toString());
+        (json.isPresent() ? schemas : files)
+            .put(type, new Source(document.at(SCHEMA), document.where(SCHEMA), text));
+      }
     }
-    requireNone(problems);
+    AccessSettings settings =
+        new AccessSettings(
+            Collections.unmodifiableMap(rules(access, declared)),
+            Map.copyOf(schemas),
+            Map.copyOf(files),
+            maxLag(access));
+    if (settings.maxLag.isPresent() && settings.rules.isEmpty()) {
+      access.warning(MAX_LAG, "has no effect, because no type has rules");
+    }
     return settings;
   }
 
-  /** Returns the types that have rules in the resolved settings of a node. */
-  public static Set<String> types(Config settings) {
-    Set<String> types = new TreeSet<>();
-    if (settings.hasPath(PATH) && settings.getValue(PATH) instanceof ConfigObject access) {
-      access.forEach((type, rules) -> {
-        if (rules instanceof ConfigObject) {
-          types.add(type);
-        }
-      });
-    }
-    return types;
+  /** Returns all JSON Schemas by document type, without those whose files cannot be read. */
+  public Map<String, Source> readSchemas(Consumer<Problem> problems) {
+    Map<String, Source> all = new TreeMap<>(schemas);
+    new TreeMap<>(schemaFiles)
+        .forEach((type, file) -> {
+          String named = "names the file " + file.text();
+          try {
+            all.put(
+                type, new Source(file.key(), file.where(), Files.readString(Path.of(file.text()))));
+          } catch (NoSuchFileException _) {
+            problems.accept(file.problem(named + ", which does not exist"));
+          } catch (IOException e) {
+            problems.accept(file.problem(named + ", which cannot be read: " + e));
+          }
+        });
+    return all;
   }
 
   /** Throws if there are problems, such as those that compiling has found. */
@@ -127,39 +127,11 @@ public record AccessSettings(
 
   /** Returns whether there are neither rules nor schemas. */
   public boolean isEmpty() {
-    return rules.isEmpty() && schemas.isEmpty();
-  }
-
-  /** Validates {@code converge.access}, and returns whether any type has rules. */
-  public static boolean check(Section access, Map<String, DocumentTypeConfig> documents) {
-    boolean hasRules = !rules(access, documents).isEmpty();
-    if (maxLag(access).isPresent() && !hasRules) {
-      access.warning(MAX_LAG, "has no effect, because no type has rules");
-    }
-    return hasRules;
-  }
-
-  /** Validates a document type's keys. A schema's file is not read: most commands need none. */
-  public static void checkDocument(Section document, DocumentTypeConfig policy) {
-    if (document.has("on-delete-update") && policy.resolver() == Resolver.LAST_EDIT_WINS) {
-      document.warning(
-          "on-delete-update",
-          "has no effect with last-edit-wins, where the later of a deletion and an edit wins;"
-              + " remove it, or set resolver = field-merge");
-    }
-    for (String key : List.of("on-delete-update", "on-create-create")) {
-      if (document.has(key) && policy.resolver() == Resolver.LINEARIZABLE) {
-        document.warning(key, "has no effect with linearizable, where no writes are concurrent");
-      }
-    }
-    var unusedChoice = document.choice(ON_PARENT_DELETED, OnParentDeleted.values());
-    if (document.has(SCHEMA) && document.json(SCHEMA).isEmpty()) {
-      var unused = document.path(SCHEMA, SCHEMA_VALUES);
-    }
+    return rules.isEmpty() && schemas.isEmpty() && schemaFiles.isEmpty();
   }
 
   /** Checks that a user cannot escape the rules by omitting the token. */
-  public static void checkCallers(Section security, AccessConfig callers) {
+  static void checkCallers(Section security, AccessConfig callers) {
     if (callers.jwt().isPresent() && callers.withoutToken() != WithoutToken.NONE) {
       security.problem(
           "without-token",
@@ -261,8 +233,8 @@ public record AccessSettings(
     return found;
   }
 
-  private static Set<String> cascading(
-      Section documents, Map<String, Map<String, Source>> rules, Set<String> declared) {
+  /** Returns the document types whose entities are deleted with their parents. */
+  Set<String> cascading(Section documents, Set<String> declared) {
     Set<String> types = new TreeSet<>();
     for (String type : documents.names()) {
       Section document = documents.section(type);
@@ -344,31 +316,5 @@ public record AccessSettings(
   private static Source source(Section section, String key, String description) {
     String text = section.text(key, it -> !it.isBlank(), description, "invalid");
     return new Source(section.at(key), section.where(key), text);
-  }
-
-  private static Map<String, Source> schemas(Section documents, Set<String> declared) {
-    Map<String, Source> schemas = new TreeMap<>();
-    for (String type : documents.names()) {
-      Section document = documents.section(type);
-      if (document.has(SCHEMA) && !declared.contains(type)) {
-        document.problem(SCHEMA, "belongs to no document type of this node's configuration");
-      } else if (document.has(SCHEMA)) {
-        String json = document.json(SCHEMA).orElseGet(() -> schemaFile(document));
-        schemas.put(type, new Source(document.at(SCHEMA), document.where(SCHEMA), json));
-      }
-    }
-    return schemas;
-  }
-
-  private static String schemaFile(Section document) {
-    Path file = document.path(SCHEMA, SCHEMA_VALUES).toAbsolutePath();
-    try {
-      return Files.readString(file);
-    } catch (NoSuchFileException e) {
-      document.problem(SCHEMA, "names the file " + file + ", which does not exist");
-    } catch (IOException e) {
-      document.problem(SCHEMA, "names the file " + file + ", which cannot be read: " + e);
-    }
-    return "";
   }
 }

@@ -1,9 +1,7 @@
 package dev.converge.node.config.internal;
 
-import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -19,28 +17,7 @@ public record FileSettings(
     long entityQuota,
     long quota,
     Duration keepUnused) {
-  private static final String PATH = "converge.files";
-
-  /** As in the reference file, which an embedded node does not parse. */
-  private static final Map<String, Object> DEFAULTS =
-      Map.of(
-          PATH + ".enabled", false,
-          PATH + ".directory", "",
-          PATH + ".max-size", "100 MiB",
-          PATH + ".entity-quota", "1 GiB",
-          PATH + ".quota", "10 GiB",
-          PATH + ".keep-unused", "30d");
-
-  /**
-   * Returns the file settings of a node.
-   *
-   * @throws IllegalArgumentException if a value is invalid
-   */
-  public static FileSettings from(Config raw) {
-    return Section.readWithDefaults(raw, "files", DEFAULTS, FileSettings::read);
-  }
-
-  public static FileSettings read(Section section) {
+  static FileSettings read(Section section) {
     boolean hasDirectory =
         !section.text("directory", _ -> true, "must be a directory path", "").isEmpty();
     FileSettings settings =

@@ -1,7 +1,7 @@
 package dev.converge.node.config.internal;
 
-import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,20 +16,8 @@ public final class IndexSettings {
 
   private IndexSettings() {}
 
-  /**
-   * Returns the paths of each index, by type and name.
-   *
-   * @throws IllegalArgumentException if an index is invalid
-   */
-  public static Map<String, Map<String, List<String>>> from(NodeConfig node) {
-    return Section.read(
-        node.settings(),
-        "indexes",
-        Map.of(),
-        section -> Map.copyOf(read(section, node.documents())));
-  }
-
-  public static Map<String, Map<String, List<String>>> read(
+  /** Returns the paths of each index, by type and name. */
+  static Map<String, Map<String, List<String>>> read(
       Section section, Map<String, DocumentTypeConfig> documents) {
     Map<String, Map<String, List<String>>> types = new TreeMap<>();
     for (String type : section.names()) {
@@ -49,7 +37,7 @@ public final class IndexSettings {
       }
       types.put(type, indexes);
     }
-    return types;
+    return Collections.unmodifiableMap(types);
   }
 
   private static List<String> paths(Section section, String name) {

@@ -1,7 +1,6 @@
 package dev.converge.node.config.internal;
 
 import dev.converge.entity.internal.EntityLifetime;
-import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,16 +24,6 @@ public record LifetimeSettings(
   private static final String EXPIRE_AFTER = "expire-after";
   private static final String EXPIRE_AT = "expire-at";
   private static final String PURGE_AFTER = "purge-after";
-
-  /**
-   * Returns the settings by type name.
-   *
-   * @throws IllegalArgumentException if a value is invalid
-   */
-  public static Map<String, LifetimeSettings> from(NodeConfig node) {
-    return Section.read(
-        node.settings(), "lifetimes", Map.of(), section -> read(section, node.documents()));
-  }
 
   /** Returns whether the type does more than compact its idle entities. */
   public boolean removesEntities() {
@@ -70,7 +59,7 @@ public record LifetimeSettings(
     return all;
   }
 
-  public static Map<String, LifetimeSettings> read(
+  static Map<String, LifetimeSettings> read(
       Section section, Map<String, DocumentTypeConfig> documents) {
     Map<String, LifetimeSettings> types = new TreeMap<>();
     for (String type : section.names()) {
@@ -90,7 +79,7 @@ public record LifetimeSettings(
         types.put(type, settings);
       }
     }
-    return types;
+    return Collections.unmodifiableMap(types);
   }
 
   private static boolean isSealed(String field, Set<String> sealed) {

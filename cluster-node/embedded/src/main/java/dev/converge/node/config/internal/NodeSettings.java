@@ -43,9 +43,13 @@ public final class NodeSettings {
 
   /** Adds the application's values for the keys that a node's own settings lack. */
   public static NodeConfig complete(NodeConfig node) {
-    Config own = node.settings();
+    return node.withSettings(complete(node.settings()));
+  }
+
+  /** Works like {@link #complete(NodeConfig)} on settings that are not validated yet. */
+  public static Config complete(Config own) {
     if (own.hasPath(IS_ISOLATED)) {
-      return node;
+      return own;
     }
     Config application = PekkoManifests.loadConfig();
     if (!TlsConfig.isTurnedOff(application)) {
@@ -55,7 +59,7 @@ public final class NodeSettings {
     for (String section : INHERITED) {
       all = all.withFallback(application.withOnlyPath("converge." + section));
     }
-    return node.withSettings(all);
+    return all;
   }
 
   /** Returns whether settings, which need not be resolved, name a source of tokens. */

@@ -1,9 +1,5 @@
 package dev.converge.node.config.internal;
 
-import com.typesafe.config.Config;
-import dev.converge.node.config.Problem;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 
 /**
@@ -15,29 +11,9 @@ public record PublicLinkSettings(
   /** No type can be read with a link. */
   public static final PublicLinkSettings OFF = new PublicLinkSettings(Set.of(), 0, 0, 0);
 
-  private static final String PATH = "converge.security.public-links";
   private static final int MAX_RATE = 1_000_000;
 
-  /**
-   * Reads the resolved settings of a node.
-   *
-   * @throws IllegalArgumentException if one is invalid
-   */
-  public static PublicLinkSettings of(Config settings) {
-    Config defaults = ReferenceSettings.DEFAULTS;
-    Config own = settings.withOnlyPath(PATH).withFallback(defaults.withOnlyPath(PATH));
-    List<Problem> problems = new ArrayList<>();
-    PublicLinkSettings links =
-        read(
-            new Section(own.getObject(PATH), PATH, problems, _ -> {}),
-            AccessSettings.types(settings));
-    if (!problems.isEmpty()) {
-      throw new IllegalArgumentException(problems.get(0).key() + " " + problems.get(0).what());
-    }
-    return links;
-  }
-
-  public static PublicLinkSettings read(Section links, Set<String> ruledTypes) {
+  static PublicLinkSettings read(Section links, Set<String> ruledTypes) {
     String rates = "must be a number from 0 to " + MAX_RATE;
     PublicLinkSettings settings =
         new PublicLinkSettings(

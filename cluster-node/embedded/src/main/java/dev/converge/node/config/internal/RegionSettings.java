@@ -1,14 +1,11 @@
 package dev.converge.node.config.internal;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigResolveOptions;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
-import dev.converge.node.config.Problem;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,30 +40,18 @@ public record RegionSettings(
   private static final Pattern ADDRESS = Pattern.compile("\\[?([^\\s/\\[\\]]+)]?:(\\d{1,5})");
 
   /**
-   * Returns the settings of a worker; empty for any other node.
-   *
-   * @throws IllegalArgumentException if a value is invalid
+   * Returns the worker's name, also for a node that {@link #applyTo} has named after its region.
    */
-  public static Optional<RegionSettings> from(NodeConfig node) {
-    Config all = node.settings().resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
-    if (!all.hasPath(NAME)) {
-      return Optional.empty();
-    }
-    List<Problem> problems = new ArrayList<>();
-    Config sections = all.withFallback(ConfigFactory.parseString("converge.regions {}"));
-    Section converge = new Section(sections.getObject("converge"), "converge", problems, _ -> {});
-    // A configuration from ConfigLoader already has the region's name.
-    boolean isApplied = node.name().equals(all.getString(NAME)) && all.hasPath(NODE_NAME);
-    Optional<RegionSettings> settings =
-        read(converge, isApplied ? all.getString(NODE_NAME) : node.name(), node.database());
-    if (!problems.isEmpty()) {
-      throw new IllegalArgumentException(problems.get(0).toString());
-    }
-    return settings;
+  static String workerName(String node, Config settings) {
+    boolean isApplied =
+        settings.hasPath(NAME)
+            && settings.hasPath(NODE_NAME)
+            && node.equals(settings.getAnyRef(NAME).toString());
+    return isApplied ? settings.getString(NODE_NAME) : node;
   }
 
-  public static Optional<RegionSettings> read(
-      Section converge, String worker, DatabaseConfig database) {
+  /** Returns the settings of a worker; empty for any other node. */
+  static Optional<RegionSettings> read(Section converge, String worker, DatabaseConfig database) {
     Section region = converge.section("region");
     Section others = converge.section("regions");
     String name =

@@ -1,19 +1,26 @@
 package dev.converge.node.config.internal;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
-import java.util.Map;
-import java.util.function.Function;
+import java.util.Optional;
 
-/** Reads {@code converge.replicas}. */
-public final class RetirementSettings {
-  private static final String SECTION = "converge.replicas";
+/**
+ * The settings under {@code converge.replicas}. A duration of zero means off.
+ *
+ * @param retireAfter the silence after which a member is retired
+ * @param suspension the silence after which a member is suspended; empty if it is not set
+ * @param releaseAfter the silence after which a suspended member is released
+ * @param maxClockLead how far the clock may be ahead
+ */
+public record RetirementSettings(
+    Duration retireAfter,
+    Optional<Duration> suspension,
+    Duration releaseAfter,
+    Duration maxClockLead) {
   private static final String RETIRE = "retire-after";
   private static final String SUSPEND = "suspend-after";
   private static final String RELEASE = "release-after";
   private static final String LEAD = "max-clock-lead";
-  private static final Duration DEFAULT_LEAD = Duration.ofMinutes(30);
+
   private static final String OFF = "off";
 
   /** Below this, a reconnection or a long garbage collection would retire a healthy node. */
@@ -22,80 +29,39 @@ public final class RetirementSettings {
   /** Two heartbeat intervals. A member that is only silent gets five seconds all the same. */
   private static final Duration LEAST_TO_SUSPEND = Duration.ofSeconds(2);
 
-  private static final String NODE_SILENCE = "2s";
+  private static final Duration NODE_SILENCE = Duration.ofSeconds(2);
 
   /** Longer than the failover of a worker and of its database. */
-  private static final String REGION_SILENCE = "1m";
+  private static final Duration REGION_SILENCE = Duration.ofMinutes(1);
 
-  private RetirementSettings() {}
-
-  /**
-   * Returns the silence after which a member is retired; zero for never.
-   *
-   * @throws IllegalArgumentException if the value is invalid
-   */
-  public static Duration retireAfter(Config raw) {
-    return silence(raw, RETIRE);
-  }
-
-  /** Works like {@link #retireAfter} for the silence after which a member is suspended. */
-  public static Duration suspendAfter(Config raw) {
-    return silence(raw, SUSPEND);
-  }
-
-  /** Works like {@link #retireAfter} for the silence after which a suspended member is released. */
-  public static Duration releaseAfter(Config raw) {
-    return silence(raw, RELEASE);
-  }
-
-  /** Works like {@link #retireAfter} for how far the clock may be ahead; zero for no limit. */
-  public static Duration maxClockLead(Config raw) {
-    return value(raw, LEAD, DEFAULT_LEAD, section -> read(section, LEAD));
+  /** Returns the silence after which a member is suspended. */
+  public Duration suspendAfter() {
+    return suspension.orElse(Duration.ZERO);
   }
 
   /**
-   * Adds the default of {@code suspend-after} to the settings of a node that can return from a
-   * suspension by itself.
+   * Adds the default of {@code suspend-after}, for a node that can return from a suspension by
+   * itself.
    */
-  public static Config withSuspension(Config raw, boolean isWorker) {
-    return raw.withFallback(
-        ConfigFactory.parseMap(
-            Map.of(SECTION + "." + SUSPEND, isWorker ? REGION_SILENCE : NODE_SILENCE)));
+  public RetirementSettings withSuspension(boolean isWorker) {
+    Duration silence = suspension.orElse(isWorker ? REGION_SILENCE : NODE_SILENCE);
+    return new RetirementSettings(retireAfter, Optional.of(silence), releaseAfter, maxClockLead);
   }
 
-  /**
-   * Reads all values.
-   *
-   * @throws IllegalArgumentException if one is invalid
-   */
-  public static void check(Config raw) {
-    retireAfter(raw);
-    suspendAfter(raw);
-    releaseAfter(raw);
-    maxClockLead(raw);
-  }
-
-  private static Duration silence(Config raw, String key) {
-    return value(raw, key, Duration.ZERO, section -> read(section, key));
-  }
-
-  private static <T> T value(Config raw, String key, T absent, Function<Section, T> read) {
-    return raw.hasPath(SECTION + "." + key) ? Section.read(raw, "replicas", absent, read) : absent;
-  }
-
-  /** Checks the section. */
-  public static void read(Section section) {
-    Duration retire = read(section, RETIRE);
-    Duration suspend = section.has(SUSPEND) ? read(section, SUSPEND) : Duration.ZERO;
-    if (!retire.isZero() && retire.compareTo(suspend) < 0) {
+  static RetirementSettings read(Section section) {
+    RetirementSettings settings =
+        new RetirementSettings(
+            read(section, RETIRE),
+            section.has(SUSPEND) ? Optional.of(read(section, SUSPEND)) : Optional.empty(),
+            read(section, RELEASE),
+            read(section, LEAD));
+    if (!settings.retireAfter.isZero()
+        && settings.retireAfter.compareTo(settings.suspendAfter()) < 0) {
       section.warning(
           RETIRE,
           "is below suspend-after, so a silent member is retired instead of being suspended; raise it");
     }
-    read(section, RELEASE);
-    read(section, LEAD);
-    section.removed("require-membership", "a node with peers always waits until it is a member");
-    section.finish();
+    return settings;
   }
 
   private static Duration read(Section section, String key) {

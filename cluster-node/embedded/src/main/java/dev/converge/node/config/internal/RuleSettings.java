@@ -1,9 +1,9 @@
 package dev.converge.node.config.internal;
 
-import com.typesafe.config.Config;
-import dev.converge.node.config.InvalidConfigException;
-import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.AccessConfig;
+import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.replica.partition.PartitionLayout;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -11,12 +11,30 @@ import java.util.Set;
  *
  * @param cascading the document types with {@code on-parent-deleted = delete}
  * @param layout decides which entities can be parent and child
- * @param resolved all settings of the node
+ * @param jwt turns the claims of a token into a user
  */
 public record RuleSettings(
-    AccessSettings access, Set<String> cascading, PartitionLayout layout, Config resolved) {
-  /** See {@link AccessSettings#from}. */
-  public static RuleSettings from(NodeConfig node) throws InvalidConfigException {
-    return AccessSettings.read(node);
+    AccessSettings access,
+    Set<String> cascading,
+    PartitionLayout layout,
+    JwtSettings jwt,
+    PublicLinkSettings links) {
+  static RuleSettings read(
+      Section converge,
+      Map<String, DocumentTypeConfig> declared,
+      AccessConfig callers,
+      PartitionLayout layout) {
+    Section documents = converge.section("documents");
+    Section security = converge.section("security");
+    AccessSettings access = AccessSettings.read(converge.section("access"), documents, declared);
+    if (!access.rules().isEmpty()) {
+      AccessSettings.checkCallers(security, callers);
+    }
+    return new RuleSettings(
+        access,
+        Set.copyOf(access.cascading(documents, declared.keySet())),
+        layout,
+        JwtSettings.read(security.section("jwt")),
+        PublicLinkSettings.read(security.section("public-links"), access.rules().keySet()));
   }
 }

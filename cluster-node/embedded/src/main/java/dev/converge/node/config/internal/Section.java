@@ -2,12 +2,10 @@ package dev.converge.node.config.internal;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigRenderOptions;
-import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
@@ -18,13 +16,14 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -41,56 +40,51 @@ public final class Section {
   private final ConfigObject object;
   private final String path;
   private final List<Problem> problems;
-  private final Consumer<Problem> warnings;
+  private final List<Problem> warnings;
+  private final Map<String, Section> children = new HashMap<>();
+  private final Map<String, List<Section>> lists = new HashMap<>();
   private final Set<String> known = new LinkedHashSet<>();
   private final Set<String> removed = new HashSet<>();
 
-  public Section(
-      ConfigObject object, String path, List<Problem> problems, Consumer<Problem> warnings) {
+  /** Creates the section {@code converge}. */
+  public Section(ConfigObject converge) {
+    this(converge, "converge", new ArrayList<>(), new ArrayList<>());
+  }
+
+  private Section(
+      ConfigObject object, String path, List<Problem> problems, List<Problem> warnings) {
     this.object = object;
     this.path = path;
     this.problems = problems;
     this.warnings = warnings;
   }
 
+  /** Returns the problems found so far in the entire configuration. */
+  public List<Problem> problems() {
+    return List.copyOf(problems);
+  }
+
+  /** Returns the warnings found so far in the entire configuration. */
+  public List<Problem> warnings() {
+    return List.copyOf(warnings);
+  }
+
   /**
-   * Reads one section of {@code converge}.
-   *
-   * @throws IllegalArgumentException with the first problem
+   * Returns the object under {@code key}; an empty one where it is absent or something else. All
+   * its readers get the same instance, so that {@link #finish} knows the keys of each.
    */
-  static <T> T read(Config raw, String name, T absent, Function<Section, T> reader) {
-    Config all = resolved(raw);
-    return all.hasPath("converge." + name) ? readWithDefaults(all, name, Map.of(), reader) : absent;
-  }
-
-  /** Works like the other {@code read} for a section with defaults, by their full keys. */
-  static <T> T readWithDefaults(
-      Config raw, String name, Map<String, ?> defaults, Function<Section, T> reader) {
-    Config all = resolved(raw.withFallback(ConfigFactory.parseMap(defaults)));
-    List<Problem> problems = new ArrayList<>();
-    Section converge = new Section(all.getObject("converge"), "converge", problems, _ -> {});
-    T read = reader.apply(converge.section(name));
-    if (!problems.isEmpty()) {
-      throw new IllegalArgumentException(problems.get(0).toString());
-    }
-    return read;
-  }
-
-  static Config resolved(Config raw) {
-    return raw.resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
-  }
-
-  /** Returns the object under {@code key}; an empty one where it is absent or something else. */
   public Section section(String key) {
-    ConfigValue value = value(key);
-    if (value == null) {
-      return new Section(emptyHere(), at(key), problems, warnings);
-    }
-    return sectionOf(value, at(key));
+    return children.computeIfAbsent(
+        key,
+        _ -> sectionOf(Objects.<ConfigValue>requireNonNullElse(value(key), emptyHere()), at(key)));
   }
 
   /** Returns the objects of the list under {@code key}. */
   public List<Section> sections(String key) {
+    return lists.computeIfAbsent(key, this::elements);
+  }
+
+  private List<Section> elements(String key) {
     ConfigValue value = value(key);
     List<Section> sections = new ArrayList<>();
     if (value instanceof ConfigList list) {
@@ -332,6 +326,12 @@ public final class Section {
     return value != null && expected.equals(value.unwrapped());
   }
 
+  /** Returns the value of {@code key} as a string, without validating it; empty if it is absent. */
+  String unchecked(String key) {
+    ConfigValue value = value(key);
+    return value == null ? "" : String.valueOf(value.unwrapped());
+  }
+
   /** Returns whether {@code key} has the value off. */
   public boolean isOff(String key) {
     ConfigValue value = value(key);
@@ -371,7 +371,7 @@ public final class Section {
 
   /** Notes a value that is valid, but probably not what was meant. */
   public void warning(String key, String what) {
-    warnings.accept(finding(key, what));
+    warnings.add(finding(key, what));
   }
 
   private Problem finding(String key, String what) {

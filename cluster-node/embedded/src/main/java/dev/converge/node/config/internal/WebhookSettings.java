@@ -1,6 +1,5 @@
 package dev.converge.node.config.internal;
 
-import com.typesafe.config.Config;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -33,16 +32,7 @@ public record WebhookSettings(
     STORED
   }
 
-  /**
-   * Returns the webhooks of a node.
-   *
-   * @throws IllegalArgumentException if one is invalid
-   */
-  public static List<WebhookSettings> from(Config raw) {
-    return Section.read(raw, "webhooks", List.of(), WebhookSettings::read);
-  }
-
-  public static List<WebhookSettings> read(Section section) {
+  static List<WebhookSettings> read(Section section) {
     List<WebhookSettings> webhooks = new ArrayList<>();
     for (String name : section.names()) {
       if (!section.has(name)) {

@@ -34,14 +34,14 @@ class AccessSettingsTest {
 
   private AccessSettings settings(String text) throws Exception {
     LoadedConfig config = load(text);
-    return AccessSettings.from(config.node());
+    return config.node().rules().access();
   }
 
   @Test
   void thereAreNoRulesByDefault() throws Exception {
     assertThat(settings("").isEmpty()).isTrue();
-    assertThat(AccessSettings.types(load("").raw())).isEmpty();
-    assertThat(AccessSettings.from(NodeConfig.builder("a").build()).maxLag()).isEmpty();
+    assertThat(settings("").rules()).isEmpty();
+    assertThat(NodeConfig.builder("a").build().rules().access().maxLag()).isEmpty();
   }
 
   @Test
@@ -51,7 +51,7 @@ class AccessSettingsTest {
 
     assertThat(settings.rules()).containsOnlyKeys("cart", "text");
     assertThat(settings.maxLag()).contains(Duration.ofMinutes(5));
-    assertThat(AccessSettings.types(load(JWT + text).raw())).containsExactly("cart", "text");
+    assertThat(settings.rules().keySet()).containsExactly("cart", "text");
   }
 
   @ParameterizedTest
@@ -110,10 +110,16 @@ class AccessSettingsTest {
     Path file = folder.resolve("job.json");
     LoadedConfig config = load("documents.job.schema = " + ConfigUtil.quoteString(file.toString()));
 
-    assertThatThrownBy(() -> AccessSettings.from(config.node()))
-        .hasMessageContainingAll("converge.documents.job.schema", file + ", which does not exist");
+    AccessSettings settings = config.node().rules().access();
+    List<Problem> problems = new ArrayList<>();
+
+    assertThat(settings.readSchemas(problems::add)).isEmpty();
+    assertThat(problems)
+        .singleElement()
+        .asString()
+        .contains("converge.documents.job.schema", file + ", which does not exist");
     Files.writeString(file, "{}");
-    assertThat(AccessSettings.from(config.node()).schemas().values())
+    assertThat(settings.readSchemas(problems::add).values())
         .extracting(AccessSettings.Source::text)
         .containsExactly("{}");
   }

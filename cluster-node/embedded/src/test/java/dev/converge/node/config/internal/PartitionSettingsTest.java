@@ -17,13 +17,16 @@ class PartitionSettingsTest {
     return ConfigFactory.parseString("converge { node.name = a, " + text + " }");
   }
 
+  private static PartitionLayout layout(Config settings) {
+    return NodeConfig.builder("a").build().withSettings(settings).layout();
+  }
+
   @Test
   void theKeyHasOneSegmentByDefaultIfThereAreSeveralPartitions() throws Exception {
-    assertThat(PartitionSettings.from(ConfigLoader.load(settings("peers = []")).raw()))
+    assertThat(ConfigLoader.load(settings("peers = []")).node().layout())
         .isEqualTo(PartitionLayout.SINGLE);
-    assertThat(PartitionSettings.from(settings("partitions.count = 4")))
-        .isEqualTo(new PartitionLayout(4, 1));
-    assertThat(PartitionSettings.from(settings("partitions { count = 1, key-segments = 2 }")))
+    assertThat(layout(settings("partitions.count = 4"))).isEqualTo(new PartitionLayout(4, 1));
+    assertThat(layout(settings("partitions { count = 1, key-segments = 2 }")))
         .isEqualTo(new PartitionLayout(1, 2));
   }
 
@@ -40,7 +43,7 @@ class PartitionSettingsTest {
     Config settings = settings("partitions { " + keys + " }");
 
     assertThatThrownBy(() -> ConfigLoader.load(settings)).hasMessageContaining(message);
-    assertThatThrownBy(() -> PartitionSettings.from(settings))
+    assertThatThrownBy(() -> layout(settings))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(message);
   }

@@ -40,7 +40,7 @@ class WebhookSettingsTest {
         Files.writeString(
             folder.resolve("node.conf"),
             text.formatted(ConfigUtil.quoteString(key.toString()), more));
-    return WebhookSettings.from(ConfigLoader.load(file, warnings::add).raw()).get(0);
+    return ConfigLoader.load(file, warnings::add).node().webhooks().get(0);
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.converge.node.http.auth;
 
-import com.typesafe.config.Config;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.internal.PublicLinkSettings;
@@ -122,9 +121,9 @@ public final class AccessGuard {
    * @param devices authenticates enrolled devices, even if the node requires no other tokens
    * @throws IllegalStateException if the tokens file is invalid
    */
-  public static AccessGuard of(NodeConfig node, Config settings, Optional<Credentials> devices) {
+  public static AccessGuard of(NodeConfig node, Optional<Credentials> devices) {
     AccessConfig config = node.access();
-    ConfiguredCallers callers = new ConfiguredCallers(node, settings);
+    ConfiguredCallers callers = new ConfiguredCallers(node);
     return new AccessGuard(
         node.tls().map(NodeTls::of),
         Optional.of(callers),
@@ -133,7 +132,7 @@ public final class AccessGuard {
         withoutToken(config),
         new RequestRates(node.httpAccess().rates()),
         new BrowserSessions(node.http().port()),
-        PublicLinkSettings.of(settings));
+        node.rules().links());
   }
 
   /** Returns the role of callers without credentials; empty if they may do nothing. */

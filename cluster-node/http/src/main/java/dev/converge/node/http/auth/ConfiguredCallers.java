@@ -1,7 +1,5 @@
 package dev.converge.node.http.auth;
 
-import com.typesafe.config.Config;
-import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.security.access.Credentials;
 import dev.converge.node.security.access.ProviderUsers;
@@ -21,25 +19,16 @@ final class ConfiguredCallers {
   private final NodeConfig node;
   private final JwtRules rules;
   private final Optional<TokensFile> file;
-  private final List<String> configWarnings;
 
   /**
-   * Reads the tokens file and the settings.
+   * Reads the tokens file.
    *
    * @throws IllegalStateException if the tokens file is invalid
    */
-  ConfiguredCallers(NodeConfig node, Config settings) {
+  ConfiguredCallers(NodeConfig node) {
     this.node = node;
-    this.rules = JwtRules.of(settings);
+    this.rules = JwtRules.of(node);
     this.file = node.access().tokensFile().map(TokensFile::new);
-    this.configWarnings =
-        ConfigLoader.warnings(node, settings).stream()
-            .map(warning -> warning.key() + " " + warning.what())
-            .toList();
-    // The loader has logged those of a configuration that it has read.
-    if (!settings.hasPath("converge.node.name")) {
-      configWarnings.forEach(warning -> LOG.warn("{}", warning));
-    }
   }
 
   /** Creates the credentials of all callers but devices; empty if the node asks for none. */
@@ -77,6 +66,6 @@ final class ConfiguredCallers {
 
   /** Returns the settings that are valid but unsafe or probably unintended, a sentence each. */
   List<String> warnings() {
-    return configWarnings;
+    return node.warnings().stream().map(warning -> warning.key() + " " + warning.what()).toList();
   }
 }

@@ -91,7 +91,7 @@ public final class HttpApi {
         ConnectionLimits.of(settings, config.httpAccess(), config.edge().maxConnections());
     Optional<Credentials> devices =
         groups.stream().flatMap(group -> group.deviceCredentials().stream()).findFirst();
-    AccessGuard access = AccessGuard.of(config, settings, devices);
+    AccessGuard access = AccessGuard.of(config, devices);
     region.ifPresent(access.sessions()::shareWith);
     StreamWatch watch = new StreamWatch(access, system);
     int fitting = ConnectionLimits.connectionsFitting(Runtime.getRuntime().maxMemory());

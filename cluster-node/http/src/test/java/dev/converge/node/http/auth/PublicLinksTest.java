@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.internal.PublicLinkSettings;
 import dev.converge.node.http.CallerShare;
 import dev.converge.node.http.message.HttpRequest;
@@ -54,7 +55,8 @@ class PublicLinksTest {
   @Test
   void aTypeWithoutRulesCannotHaveLinks() {
     String settings = "converge.security.public-links.types = [cart]";
-    assertThatThrownBy(() -> PublicLinkSettings.of(ConfigFactory.parseString(settings)))
+    assertThatThrownBy(
+            () -> NodeConfig.builder("a").build().withSettings(ConfigFactory.parseString(settings)))
         .hasMessageContaining("types that have rules");
   }
 }

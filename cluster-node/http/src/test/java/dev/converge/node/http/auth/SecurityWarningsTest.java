@@ -22,7 +22,7 @@ class SecurityWarningsTest {
 
   private static List<String> warnings(String line) throws Exception {
     LoadedConfig config = ConfigLoader.load(ConfigFactory.parseString(SAFE + line));
-    return AccessGuard.of(config.node(), config.raw(), Optional.empty()).warnings();
+    return AccessGuard.of(config.node(), Optional.empty()).warnings();
   }
 
   @Test
@@ -51,7 +51,8 @@ class SecurityWarningsTest {
     Config settings = ConfigFactory.parseString("converge.link.previous-secret = none");
 
     assertThat(
-            AccessGuard.of(NodeConfig.builder("a").build(), settings, Optional.empty()).warnings())
+            AccessGuard.of(NodeConfig.builder("a").build().withSettings(settings), Optional.empty())
+                .warnings())
         .anyMatch(warning -> warning.contains("without a secret"));
   }
 }

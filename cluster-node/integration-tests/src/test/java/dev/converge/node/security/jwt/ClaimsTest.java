@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.JwtConfig;
+import dev.converge.node.config.NodeConfig;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.PrincipalJson;
 import java.net.URI;
@@ -26,8 +27,8 @@ class ClaimsTest {
     String all = "converge.access.note.readers = x\nconverge.security { " + settings + " }";
     Map<String, Object> token = new HashMap<>(claims);
     token.putAll(Map.of("sub", "ann", "r", "write"));
-    return new Claims(config, JwtRules.of(ConfigFactory.parseString(all)))
-        .principal(token, Instant.EPOCH);
+    NodeConfig node = NodeConfig.builder("a").build().withSettings(ConfigFactory.parseString(all));
+    return new Claims(config, JwtRules.of(node)).principal(token, Instant.EPOCH);
   }
 
   private static Set<String> groups(String settings, Map<String, ?> claims) throws Exception {

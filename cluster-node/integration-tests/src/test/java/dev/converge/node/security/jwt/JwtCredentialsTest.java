@@ -13,6 +13,7 @@ import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.ConfigLoader;
+import dev.converge.node.config.NodeConfig;
 import dev.converge.node.security.access.Credentials.RefusedException;
 import dev.converge.node.security.access.Credentials.UnavailableException;
 import dev.converge.node.security.access.Principal;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Test;
 /** Tokens of an identity provider on this machine. */
 class JwtCredentialsTest {
   private final Issuer issuer = new Issuer();
-  private final JwtCredentials credentials = new JwtCredentials(issuer.config());
+  private final JwtCredentials credentials = new JwtCredentials(issuer.config(), rules(""));
 
   JwtCredentialsTest() throws Exception {}
 
@@ -105,10 +106,13 @@ class JwtCredentialsTest {
     assertThat(scopes(credentials, "*").hasEntity("note", "a")).isTrue();
   }
 
+  private static JwtRules rules(String settings) {
+    return JwtRules.of(
+        NodeConfig.builder("a").build().withSettings(ConfigFactory.parseString(settings)));
+  }
+
   private JwtCredentials with(String settings) {
-    return new JwtCredentials(
-        issuer.config(),
-        JwtRules.of(ConfigFactory.parseString("converge.security.jwt {" + settings + "}")));
+    return new JwtCredentials(issuer.config(), rules("converge.security.jwt {" + settings + "}"));
   }
 
   private JwtCredentials underRules() {
@@ -117,7 +121,7 @@ class JwtCredentialsTest {
         converge.access { job.readers = r, text.like = job }
         converge.security.jwt { groups = groups, unrestricted = server, default-role = write }
         """;
-    return new JwtCredentials(issuer.config(), JwtRules.of(ConfigFactory.parseString(settings)));
+    return new JwtCredentials(issuer.config(), rules(settings));
   }
 
   @Test
@@ -308,7 +312,7 @@ class JwtCredentialsTest {
   private JwtCredentials forgetful() {
     return new JwtCredentials(
         issuer.config(),
-        JwtRules.of(ConfigFactory.empty()),
+        rules(""),
         new JwtCredentials.Times(
             Duration.ofMillis(400),
             Duration.ofMillis(200),

@@ -2,8 +2,7 @@ package dev.converge.node.security.access;
 
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
-import com.typesafe.config.Config;
-import java.util.List;
+import dev.converge.node.config.internal.RuleSettings;
 import java.util.Set;
 
 /**
@@ -21,14 +20,10 @@ public record ReservedGroups(boolean hasEmail, boolean hasPublic) {
   /** The group of callers with a public link. A user in it could list all public entities. */
   public static final String PUBLIC = "public";
 
-  private static final String PUBLIC_TYPES = "converge.security.public-links.types";
-
-  /** Reads the resolved settings of a node. */
-  public static ReservedGroups of(Config settings) {
+  /** Returns the groups that a node's settings reserve. */
+  public static ReservedGroups of(RuleSettings settings) {
     return new ReservedGroups(
-        settings.hasPath("converge.security.jwt.email"),
-        settings.hasPath(PUBLIC_TYPES)
-            && !(settings.getAnyRef(PUBLIC_TYPES) instanceof List<?> types && types.isEmpty()));
+        settings.jwt().emailClaim().isPresent(), !settings.links().types().isEmpty());
   }
 
   /** Returns whether a group is reserved. */

@@ -14,7 +14,6 @@ import com.nimbusds.jwt.SignedJWT;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import com.nimbusds.jwt.proc.ExpiredJWTException;
-import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.JwtConfig;
 import dev.converge.node.security.access.Credentials;
 import dev.converge.node.security.access.Principal;
@@ -91,11 +90,6 @@ public final class JwtCredentials implements Credentials {
             Duration.ofMinutes(1),
             Duration.ofSeconds(30),
             Duration.ofSeconds(30));
-  }
-
-  /** Creates credentials for an issuer, whose keys are fetched when the first token arrives. */
-  public JwtCredentials(JwtConfig config) {
-    this(config, JwtRules.of(ConfigFactory.empty()));
   }
 
   /**

@@ -1,13 +1,10 @@
 package dev.converge.node.security.jwt;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigValueType;
-import dev.converge.crdt.internal.ConfiguredPath;
-import dev.converge.node.config.internal.AccessSettings;
-import dev.converge.node.config.internal.ReferenceSettings;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.internal.JwtSettings;
+import dev.converge.node.config.internal.RuleSettings;
 import dev.converge.node.security.access.ReservedGroups;
 import dev.converge.node.security.access.Role;
-import dev.converge.node.security.template.ScopeTemplates;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -18,13 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * The settings of {@code converge.security.jwt} that {@link dev.converge.node.config.JwtConfig}
- * lacks; {@code reference-converge.conf} describes them. Immutable.
- */
+/** The settings that turn the claims of a token into a caller. Immutable. */
 public final class JwtRules {
-  private static final String PATH = "converge.security.jwt";
-
   final String audienceClaim;
   final List<String> userKeys;
   final List<String> userTypes;
@@ -52,61 +44,27 @@ public final class JwtRules {
   private final Optional<Role> defaultRole;
   private final Optional<Duration> deviceLifetime;
 
-  private JwtRules(Config jwt, Set<String> ruledTypes, ReservedGroups reserved) {
-    this.reserved = reserved;
-    this.ruledTypes = ruledTypes;
-    groupsClaim = jwt.hasPath("groups") ? Optional.of(jwt.getString("groups")) : Optional.empty();
-    userClaims = strings(jwt, "claims");
-    authorities =
-        jwt.hasPath("authorities")
-            ? Optional.of(ConfiguredPath.resolve(null, jwt.getString("authorities")).toPath())
-            : Optional.empty();
-    emailClaim = jwt.hasPath("email") ? Optional.of(jwt.getString("email")) : Optional.empty();
-    verifiedClaim = jwt.getString("email-verified");
-    audienceClaim = jwt.getString("audience-claim");
-    userKeys = templates(jwt, "user-keys", false);
-    userTypes = templates(jwt, "user-types", true);
-    unrestricted = strings(jwt, "unrestricted");
-    for (Role role : Role.values()) {
-      roleNames.put(role, strings(jwt, "role-names." + role));
-    }
-    defaultRole =
-        Optional.of(jwt.getString("default-role"))
-            .filter(it -> !it.equals("none"))
-            .map(Role::named);
-    deviceLifetime =
-        jwt.hasPath("device-lifetime")
-            ? Optional.of(jwt.getDuration("device-lifetime"))
-            : Optional.empty();
+  private JwtRules(RuleSettings rules) {
+    JwtSettings jwt = rules.jwt();
+    reserved = ReservedGroups.of(rules);
+    ruledTypes = rules.access().rules().keySet();
+    groupsClaim = jwt.groupsClaim();
+    userClaims = jwt.userClaims();
+    authorities = jwt.authorities();
+    emailClaim = jwt.emailClaim();
+    verifiedClaim = jwt.verifiedClaim();
+    audienceClaim = jwt.audienceClaim();
+    userKeys = jwt.userKeys();
+    userTypes = jwt.userTypes();
+    unrestricted = jwt.unrestricted();
+    jwt.roleNames().forEach((role, names) -> roleNames.put(Role.named(role), names));
+    defaultRole = jwt.defaultRole().map(Role::named);
+    deviceLifetime = jwt.deviceLifetime();
   }
 
-  /**
-   * Reads a node's settings, with defaults for those that are absent.
-   *
-   * @throws IllegalArgumentException if a scope template is unsafe
-   */
-  public static JwtRules of(Config settings) {
-    Config defaults = ReferenceSettings.DEFAULTS;
-    return new JwtRules(
-        settings.withOnlyPath(PATH).withFallback(defaults.withOnlyPath(PATH)).getConfig(PATH),
-        AccessSettings.types(settings),
-        ReservedGroups.of(settings));
-  }
-
-  private static List<String> strings(Config jwt, String key) {
-    return jwt.getValue(key).valueType() == ConfigValueType.LIST
-        ? List.copyOf(jwt.getStringList(key))
-        : List.of(jwt.getString(key));
-  }
-
-  /** Checks them again, as settings that a program passes have not been through the loader. */
-  private static List<String> templates(Config jwt, String key, boolean areTypes) {
-    List<String> templates = strings(jwt, key);
-    Optional<String> problem = ScopeTemplates.problem(templates, areTypes);
-    if (problem.isPresent()) {
-      throw new IllegalArgumentException(PATH + "." + key + " " + problem.get());
-    }
-    return templates;
+  /** Returns the rules of a node. */
+  public static JwtRules of(NodeConfig node) {
+    return new JwtRules(node.rules());
   }
 
   /** Returns the highest role that the values of the roles claim give, or the default role. */
