@@ -75,7 +75,6 @@ import org.jspecify.annotations.Nullable;
  * another worker, except {@link #status}, {@link #types}, {@link #reload} and {@link #compareNext},
  * which cover only the partitions that the worker hosts.
  */
-@SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 public final class Entities {
   private final Map<String, EntityType<?, ?, ?>> types;
   private final EntityPlacement placement;

@@ -43,7 +43,6 @@ import org.jspecify.annotations.Nullable;
  * first reader computes and stores. The first page after a node starts also reads the timestamps of
  * all rows.
  */
-@SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 public final class FinalFeed {
   private final Pages pages;
 

@@ -25,9 +25,7 @@ import java.util.SortedMap;
  * @param peers requests to other nodes
  * @param clock the node's clock
  * @param traces the tracing spans of writes
- * @deprecated Internal wiring of a node. Start one with {@code ConvergeNode.builder} instead.
  */
-@Deprecated
 public record NodeParts(
     ReplicaLog log,
     CheckpointStore checkpoints,

@@ -41,7 +41,6 @@ import org.jspecify.annotations.Nullable;
  * Nodes of one JVM, each with its own actor system and database. Rows go from one to another, and
  * promises are given, when the test says so.
  */
-@SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 public final class TestCluster implements AutoCloseable {
   private static final AtomicLong INCARNATIONS = new AtomicLong(1_000);
 

@@ -42,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whole replica stacks on one set of threads and limits, in one actor system. */
 @Tag("integration")
-@SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 class SharedResourcesTest {
   private static final PartitionLayout LAYOUT = new PartitionLayout(4, 1);
   private static final int MAX_LIVE = 20;

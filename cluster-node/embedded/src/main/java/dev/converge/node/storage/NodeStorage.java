@@ -29,7 +29,6 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A translation of the node's configuration into database and replication settings. */
-@SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 public final class NodeStorage {
   /** The subdirectory that has a directory for each partition. */
   static final String PARTITIONS = "partitions";

@@ -36,7 +36,6 @@ import java.util.stream.Collectors;
  * A partition's replica on its open journal: clock, replication, entities and housekeeping. It runs
  * once; {@link LocalPartitions} decides when it stops and whether another one follows. Thread-safe.
  */
-@SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 final class PartitionHost implements Partition {
   private final PartitionId id;
   private final JournalDatabase database;

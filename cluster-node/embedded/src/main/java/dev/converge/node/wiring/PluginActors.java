@@ -22,7 +22,6 @@ import org.slf4j.Logger;
  * in the background once the node is ready. The node does not depend on it, so each failure is a
  * warning.
  */
-@SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 public final class PluginActors {
   private static final Logger LOG = Loggers.of(PluginActors.class);
   private static final Duration POLL = Duration.ofMillis(500);

@@ -49,7 +49,6 @@ import org.slf4j.Logger;
  *     unless all nodes share a journal
  * @param worker present if the node is a worker of a region
  */
-@SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 public record StorageWiring(
     SharedResources shared,
     Incarnations incarnations,

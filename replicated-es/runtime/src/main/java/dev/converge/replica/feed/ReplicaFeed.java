@@ -37,7 +37,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /** The feed of one replica: its final rows, and the outcomes of their events. Thread-safe. */
-@SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 public final class ReplicaFeed implements FeedSource, FeedReplica, LowestFinalTime.Member {
   private final NodeParts parts;
   private final Map<String, EntityType<?, ?, ?>> types;

@@ -47,7 +47,6 @@ import org.jspecify.annotations.Nullable;
  * The entities of one opening of a partition. Its runtime uses replica names; this class takes and
  * returns node names. Thread-safe.
  */
-@SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 public final class PartitionEntities implements EntityPlacement {
   private static final String AT_PEER = " at ";
 

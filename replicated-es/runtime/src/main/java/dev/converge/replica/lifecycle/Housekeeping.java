@@ -31,10 +31,7 @@ import org.slf4j.Logger;
 /**
  * A node's periodic background work: journal compaction and state comparison with peers. It runs in
  * small steps so as not to disturb other work. Thread-safe.
- *
- * @deprecated Internal wiring of a node. Start one with {@code ConvergeNode.builder} instead.
  */
-@Deprecated
 public final class Housekeeping implements AutoCloseable {
   private static final Logger LOG = Loggers.of(Housekeeping.class);
   private static final Duration STEP = Duration.ofSeconds(5);

@@ -41,10 +41,7 @@ import org.slf4j.Logger;
 /**
  * A node's replication layer: the peer link and the replica set, on top of the node's journal. It
  * runs as long as the journal is open, independently of any actor system. Thread-safe.
- *
- * @deprecated Internal wiring of a node. Start one with {@code ConvergeNode.builder} instead.
  */
-@Deprecated
 public final class Replication implements AutoCloseable {
   private static final Logger LOG = Loggers.of(Replication.class);
   private static final Duration STOP_LOOP = Duration.ofSeconds(2);

@@ -354,7 +354,6 @@ class EntityBatchTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // the wiring
   void a_lost_batch_is_recovered_once_and_as_a_batch() {
     Node lost = cluster.start("n1", Account.TYPE);
     join(run(lost, "a", new Add(-5, 2), "b", 10, "c", 1));
@@ -389,7 +388,6 @@ class EntityBatchTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // the wiring
   void a_recovered_patch_keeps_its_time_and_replaces_no_later_value() {
     var notes =
         new DocumentType(
