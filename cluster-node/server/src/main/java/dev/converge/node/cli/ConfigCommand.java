@@ -67,7 +67,7 @@ final class ConfigCommand implements Callable<Integer> {
   @Option(
       names = "--production",
       description =
-          "Also report the settings of the production checklist that the file lacks, and exit with code 1 if there are any.")
+          "Also report the settings of the production checklist that the file lacks, and exit with code 1 if there are any. An absent certificate, key or tokens file is then an error.")
   private boolean isProduction;
 
   @Override
@@ -86,7 +86,7 @@ final class ConfigCommand implements Callable<Integer> {
       out.flush();
       return 1;
     }
-    List<Finding> credentials = CredentialCheck.run(node);
+    List<Finding> credentials = CredentialCheck.run(node, isProduction);
     credentials.forEach(finding -> out.println(label(finding) + finding.text()));
     if (has(credentials, Finding.Kind.ERROR)) {
       out.println(node.name() + " cannot start with these files.");

@@ -16,18 +16,31 @@ import java.util.Set;
 /** Reads a node's certificates, keys and tokens as its start would. */
 final class CredentialCheck {
   private final Set<Finding> findings = new LinkedHashSet<>();
+  private final boolean needsFiles;
 
   private interface Reading {
     void run() throws IOException;
   }
 
-  private CredentialCheck() {}
+  private CredentialCheck(boolean needsFiles) {
+    this.needsFiles = needsFiles;
+  }
 
-  static List<Finding> run(NodeConfig node) {
-    CredentialCheck check = new CredentialCheck();
+  /**
+   * Returns the findings about a node's files.
+   *
+   * @param needsFiles whether an absent file is an error; secrets may not exist outside a
+   *     deployment
+   */
+  static List<Finding> run(NodeConfig node, boolean needsFiles) {
+    CredentialCheck check = new CredentialCheck(needsFiles);
     node.tls().ifPresent(check::tls);
     node.tls().flatMap(files -> NodeTls.httpFiles(files, node.settings())).ifPresent(check::tls);
     node.access().tokensFile().ifPresent(file -> check.read(file, () -> new TokensFile(file)));
+    node.access()
+        .jwt()
+        .flatMap(_ -> node.rules().jwt().authorities())
+        .ifPresent(file -> check.read(file, () -> KeyFiles.certificates(file)));
     return List.copyOf(check.findings);
   }
 
@@ -45,13 +58,18 @@ final class CredentialCheck {
     }
   }
 
-  /** Returns whether the file is usable. It may be absent, as secrets are outside a deployment. */
+  /** Returns whether the file is usable. */
   private boolean read(Path file, Reading reading) {
     if (Files.notExists(file)) {
       findings.add(
-          new Finding(
-              Finding.Kind.UNCHECKED,
-              file + " does not exist here, so it was not checked. The node needs it to start."));
+          needsFiles
+              ? new Finding(
+                  Finding.Kind.ERROR,
+                  file + " does not exist. Create it, or correct its path in the configuration.")
+              : new Finding(
+                  Finding.Kind.UNCHECKED,
+                  file
+                      + " does not exist here, so it was not checked. The node needs it to start."));
       return false;
     }
     try {

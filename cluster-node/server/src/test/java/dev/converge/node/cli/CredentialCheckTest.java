@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code converge config --check} says about the files of keys and tokens. */
 @Tag("integration")
@@ -29,14 +30,17 @@ class CredentialCheckTest {
   }
 
   private String check(int exitCode, String setting) throws IOException {
+    return TestCli.run(exitCode, "config", "--check", write(setting));
+  }
+
+  private Path write(String setting) throws IOException {
     String settings =
         "converge.node.name = a\nconverge.security {\n"
             + "tls { certificate = @a.crt, key = @a.key, authorities = @ca.crt }\n"
             + (setting + "\n}");
-    Path file = folder.resolve("node.conf");
-    Files.writeString(
-        file, settings.replace("@", '"' + folder.toString().replace('\\', '/') + "/\""));
-    return TestCli.run(exitCode, "config", "--check", file);
+    return Files.writeString(
+        folder.resolve("node.conf"),
+        settings.replace("@", '"' + folder.toString().replace('\\', '/') + "/\""));
   }
 
   @ParameterizedTest
@@ -61,5 +65,21 @@ class CredentialCheckTest {
     assertThat(check(0, "tls.key = @nowhere.key, tokens-file = @tokens"))
         .contains(
             "nowhere.key does not exist here, so it was not checked", "tokens does not exist");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "tls.key = @nowhere",
+        "tls.certificate = @nowhere",
+        "tls.authorities = @nowhere",
+        "tls { http-certificate = @b.crt, http-key = @nowhere }",
+        "tokens-file = @nowhere",
+        "jwt { issuer = \"https://id.example\", audience = a, authorities = @nowhere }"
+      })
+  void anAbsentFileIsAnErrorInProduction(String setting) throws IOException {
+    assertThat(TestCli.run(1, "config", "--check", write(setting), "--production"))
+        .contains("Error: " + folder.resolve("nowhere") + " does not exist")
+        .doesNotContain("is valid");
   }
 }

@@ -2,6 +2,7 @@ package dev.converge.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigUtil;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.RestartingNode;
 import dev.converge.node.config.ConfigLoader;
@@ -47,9 +48,19 @@ class ProductionTest {
     return out.toString();
   }
 
+  /** Returns a copy of the example with one more line, whose keys and tokens exist. */
+  private Path installed(String line) throws IOException {
+    succeed("certs", "--out", folder.resolve("certs"), "node-1=10.0.0.1");
+    token("ops", "--role=operate");
+    String etc = ConfigUtil.quoteString(folder.toString());
+    return Files.writeString(
+        folder.resolve("node.conf"),
+        Files.readString(EXAMPLE).replace("/etc/converge", etc) + line);
+  }
+
   @Test
-  void theExampleLacksNothing() {
-    assertThat(succeed("config", "--check", EXAMPLE, "--production"))
+  void theExampleLacksNothing() throws IOException {
+    assertThat(succeed("config", "--check", installed(""), "--production"))
         .contains("is valid: node-1", "has the settings for production")
         .doesNotContain("Warning");
   }
@@ -67,8 +78,7 @@ class ProductionTest {
           node.drain-time = 0s                  | node.drain-time
           """)
   void eachGapIsReportedAloneAndOnlyOnRequest(String setting, String remedy) throws IOException {
-    Path file = folder.resolve("node.conf");
-    Files.writeString(file, Files.readString(EXAMPLE) + "converge." + setting);
+    Path file = installed("converge." + setting);
     assertThat(succeed("config", "--check", file)).doesNotContain("Production:");
     assertThat(run("config", "--check", file, "--production")).isEqualTo(1);
     assertThat(out.toString().lines().filter(line -> line.startsWith("Production:")))
