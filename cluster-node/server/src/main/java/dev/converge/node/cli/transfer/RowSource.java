@@ -6,6 +6,7 @@ import dev.converge.node.cli.transfer.format.Workbook;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -65,6 +66,12 @@ interface RowSource extends Closeable {
   private static RowSource open(
       InputFile file, ImportOptions options, TargetType type, Consumer<String> notices)
       throws IOException {
+    boolean isNamedWorkbook =
+        options.format == null ? Workbook.hasExtension(file.path()) : options.format == Format.XLSX;
+    if (isNamedWorkbook && Files.size(file.path()) == 0) {
+      throw new TransferException(
+          file.path() + " is empty, so it is not a workbook. Save or copy it again.");
+    }
     if (options.format == Format.XLSX || Workbook.isWorkbook(file.path())) {
       Table table = SheetTable.open(file.path(), options, notices);
       return CsvRows.of(table, options, type, notices);

@@ -212,6 +212,15 @@ class WorkbookImportTest {
         Files.write(other, Arrays.copyOf(Files.readAllBytes(book(row("id"))), 200)), "incomplete");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"empty.xlsx", "EMPTY.XLSX", "empty.xlsm"})
+  void an_empty_workbook_is_not_taken_for_csv(String name) throws IOException {
+    Path file = Files.createFile(folder.resolve(name));
+
+    assertThatThrownBy(() -> Fixtures.read(NOTE, file))
+        .hasMessage(file + " is empty, so it is not a workbook. Save or copy it again.");
+  }
+
   @Test
   void a_workbook_beyond_the_limits_is_refused() throws IOException {
     String megabyte = " ".repeat(1 << 20);

@@ -42,6 +42,11 @@ public final class Workbook implements Closeable {
     this.strings = new SharedStrings();
   }
 
+  /** Returns whether a file has the extension of a workbook, whatever its content. */
+  public static boolean hasExtension(Path path) {
+    return path.toString().toLowerCase(Locale.ROOT).matches("(?s).*\\.xls[xm]?");
+  }
+
   /** Returns whether a file is a workbook of any kind, or another archive. */
   public static boolean isWorkbook(Path path) throws IOException {
     try (InputStream in = Files.newInputStream(path)) {
