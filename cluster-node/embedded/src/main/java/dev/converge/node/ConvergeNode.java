@@ -17,6 +17,7 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.lifecycle.internal.OptionalLibrary;
 import dev.converge.node.members.ClusterView;
 import dev.converge.node.replicator.Replicator;
+import dev.converge.node.schedule.ScheduleStatus;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.StoreException;
 import dev.converge.node.store.internal.binding.EntitiesBinding;
@@ -282,6 +283,11 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
   /** Returns the secondary indexes that {@code converge.indexes} declares. */
   public Indexes indexes() {
     return wiring.services().indexes();
+  }
+
+  /** Returns the last and the next run of each schedule that this node declares, sorted by name. */
+  public CompletionStage<List<ScheduleStatus>> schedules() {
+    return wiring.features().schedules(entities());
   }
 
   /**

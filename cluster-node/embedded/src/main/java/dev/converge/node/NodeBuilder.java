@@ -7,6 +7,7 @@ import dev.converge.node.config.internal.NodeSettings;
 import dev.converge.node.config.internal.RegionSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.schedule.Schedule;
 import dev.converge.node.wiring.NodeSetup;
 import dev.converge.pekko.EntityType;
 import dev.converge.replica.clock.MachineClock;
@@ -35,6 +36,7 @@ public final class NodeBuilder {
   private final NodeConfig config;
   private final List<EntityType<?, ?, ?>> hosted = new ArrayList<>();
   private final List<HostedType<?, ?, ?>> served = new ArrayList<>();
+  private final List<Schedule> schedules = new ArrayList<>();
   private Config settings;
   private LongSupplier wallMillis = MachineClock.SYSTEM;
   private boolean hasHttp = true;
@@ -76,6 +78,12 @@ public final class NodeBuilder {
     return this;
   }
 
+  /** Adds a schedule. Add it on every node, and the cluster runs it on one. */
+  public NodeBuilder schedule(Schedule schedule) {
+    schedules.add(schedule);
+    return this;
+  }
+
   /**
    * Adds settings such as {@code pekko.loglevel}. They override settings that were added earlier.
    */
@@ -95,8 +103,8 @@ public final class NodeBuilder {
 
   /**
    * Replaces the system clock, so that a test can simulate weeks in seconds. The clock timestamps
-   * events and drives the offline horizon, retention and compaction. Timeouts and credential expiry
-   * still use real time.
+   * events and drives timers, schedules, the offline horizon, retention and compaction. Timeouts
+   * and credential expiry still use real time.
    *
    * @param millis milliseconds since the Unix epoch; must be thread-safe
    */
@@ -178,6 +186,7 @@ public final class NodeBuilder {
           region.isPresent() ? region.get().applyTo(node) : node,
           unserved,
           List.copyOf(served),
+          List.copyOf(schedules),
           wallMillis,
           hasHttp,
           runsActorPlugins,

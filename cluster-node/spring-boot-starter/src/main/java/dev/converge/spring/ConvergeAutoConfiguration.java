@@ -6,6 +6,7 @@ import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.schedule.Schedule;
 import dev.converge.node.store.DistributedData;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
@@ -31,7 +32,7 @@ import org.springframework.core.env.Environment;
 /**
  * Starts a node from the {@code converge.*} properties, and stops it after the beans that depend on
  * it. {@link EntityType} beans are hosted by the node; {@link HostedType} beans are also served
- * over its HTTP API.
+ * over its HTTP API. It runs the {@link Schedule} beans.
  */
 @AutoConfiguration
 @ConditionalOnBooleanProperty(name = "converge.enabled", matchIfMissing = true)
@@ -43,11 +44,13 @@ public final class ConvergeAutoConfiguration {
   ConvergeNode convergeNode(
       Environment environment,
       ObjectProvider<EntityType<?, ?, ?>> hosted,
-      ObjectProvider<HostedType<?, ?, ?>> served)
+      ObjectProvider<HostedType<?, ?, ?>> served,
+      ObjectProvider<Schedule> schedules)
       throws InvalidConfigException, StartupException {
     NodeBuilder builder = ConvergeNode.builder(ConfigLoader.load(SpringSettings.of(environment)));
     hosted.orderedStream().forEach(builder::host);
     served.orderedStream().forEach(builder::serve);
+    schedules.orderedStream().forEach(builder::schedule);
     return builder.start();
   }
 

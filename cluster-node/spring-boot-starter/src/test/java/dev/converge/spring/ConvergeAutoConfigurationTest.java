@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 import dev.converge.entity.internal.builtin.CounterType;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.schedule.Schedule;
+import dev.converge.node.schedule.ScheduleStatus;
+import dev.converge.node.schedule.Times;
 import dev.converge.node.store.DistributedData;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
@@ -14,6 +17,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -49,13 +54,18 @@ class ConvergeAutoConfigurationTest {
   }
 
   @Test
-  void hostsTypeBeansAndStopsWithTheContextWithoutActuator(@TempDir Path data) {
+  void hostsTypeAndScheduleBeansAndStopsWithTheContextWithoutActuator(@TempDir Path data) {
     var counter = new CounterType().type();
     var own = new EntityType<>("own", counter.events(), counter.factory());
     CompletableFuture<Void> stopped = new CompletableFuture<>();
     application(data)
         .withClassLoader(new FilteredClassLoader(HealthIndicator.class, MeterBinder.class))
         .withBean(EntityType.class, () -> own)
+        .withBean(
+            Schedule.class,
+            () ->
+                Schedule.of(
+                    "report", Times.daily(ZoneOffset.UTC, LocalTime.NOON), (_, _) -> stopped))
         .run(context -> {
           assertThat(context)
               .hasSingleBean(DistributedData.class)
@@ -72,6 +82,9 @@ class ConvergeAutoConfigurationTest {
               .isZero();
           ConvergeNode node = context.getBean(ConvergeNode.class);
           assertThat(node.types()).noneMatch(served -> served.type().equals(own));
+          assertThat(node.schedules().toCompletableFuture().join())
+              .map(ScheduleStatus::name)
+              .containsExactly("report");
           node.terminated().thenAccept(stopped::complete);
         });
     assertThat(stopped).isCompleted();

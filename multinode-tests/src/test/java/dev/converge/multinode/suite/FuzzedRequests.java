@@ -62,6 +62,7 @@ final class FuzzedRequests {
           "/v1/shares/reclaim",
           "/v1/conflicts",
           "/v1/conflicts/@",
+          "/v1/schedules",
           "/v1/hooks",
           "/v1/hooks/retry",
           "/v1/hooks/cart/@/retry",

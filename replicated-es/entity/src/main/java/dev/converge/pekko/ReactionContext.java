@@ -34,9 +34,10 @@ public interface ReactionContext<S> {
    * most ten seconds.
    *
    * <p>The request id is derived from {@link #key}, so a repeated call does not apply the command
-   * again. Several commands to one entity are told apart by their order. A rejection is not
-   * remembered, so a repeated call can get another result; if that matters, let the target record
-   * its decision as an event, and react to that.
+   * again. Several commands to one entity are told apart by their order, so a call that has read or
+   * queried must {@linkplain #run(String, EntityType, String, Object) name its steps}. A rejection
+   * is not remembered, so a repeated call can get another result; if that matters, let the target
+   * record its decision as an event, and react to that.
    *
    * <p>If the outcome of a command is unknown, or its target is damaged or cannot be folded, the
    * reaction is retried even if it ignores the result.
@@ -44,6 +45,66 @@ public interface ReactionContext<S> {
    * @param type identifies the target's type by its name
    * @return the target's present state. Fails with {@link CommandRefusedException} if the target
    *     rejects the command; handle that, or the reaction is retried
+   * @throws IllegalStateException if this call has read or queried
    */
   <C, T> CompletionStage<T> run(EntityType<C, ?, T> type, String id, C command);
+
+  /**
+   * Works like {@link #run(EntityType, String, Object)} for a named step, which takes effect once
+   * for each entity, whatever else a retry sends. A retry with another command for the same step
+   * and entity has no effect.
+   *
+   * @param step 1 to 64 characters of {@code [A-Za-z0-9._-]}
+   * @throws IllegalArgumentException if this call has sent the entity another command in this step
+   */
+  default <C, T> CompletionStage<T> run(
+      String step, EntityType<C, ?, T> type, String id, C command) {
+    throw unsupported("steps");
+  }
+
+  /**
+   * Runs a batch once, and waits until a majority of the replicas has its events. The batch must
+   * have a command for the entity of this reaction, and that command must write an event, by which
+   * a retry recognizes the step.
+   *
+   * @return the result. Fails with a {@code BatchRefusedException} if a command is rejected, or
+   *     with the code {@link RefusalCodes#STEP_DONE} if the step has taken effect with other
+   *     entities
+   * @throws IllegalArgumentException if the batch has no command for this entity
+   */
+  default <R> CompletionStage<R> run(String step, CommandBatch<R> batch) {
+    throw unsupported("batches");
+  }
+
+  /**
+   * Works like {@link #run(String, CommandBatch)}, but once for the entity of one of the batch's
+   * parts. The same step for another entity is another batch.
+   */
+  default <R> CompletionStage<R> run(
+      String step, CommandBatch<R> batch, CommandBatch.Member<?, ?> onceFor) {
+    throw unsupported("batches");
+  }
+
+  /**
+   * Reads an entity's present state from a majority of the replicas or, if its type is
+   * linearizable, at that level. It includes the event of this call, and the commands that this
+   * call has sent, even if it has not waited for them. It waits for the reactions to earlier events
+   * as a command does. A retry can read a later state.
+   */
+  default <T> CompletionStage<T> get(EntityType<?, ?, T> type, String id) {
+    throw unsupported("reads");
+  }
+
+  /**
+   * Returns a page of a secondary index, once that includes all events of this node, and so the
+   * event of this call and the commands that it has sent. A retry can find other entities.
+   */
+  default <P> CompletionStage<P> find(EntityType<?, ?, ?> type, EntityQuery<P> query) {
+    throw unsupported("queries");
+  }
+
+  private UnsupportedOperationException unsupported(String what) {
+    return new UnsupportedOperationException(
+        getClass().getName() + " has no " + what + "; use ReactionTestKit or ClusterTestKit");
+  }
 }

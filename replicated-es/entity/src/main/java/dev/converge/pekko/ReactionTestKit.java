@@ -1,6 +1,7 @@
 package dev.converge.pekko;
 
 import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.internal.Backports;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.Folded;
@@ -8,6 +9,7 @@ import dev.converge.engine.testkit.CommandResult;
 import dev.converge.engine.testkit.ReplicatedEntityTestKit;
 import dev.converge.engine.testkit.TestReplica;
 import dev.converge.entity.internal.NamedReaction;
+import dev.converge.entity.internal.value.Copies;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +38,9 @@ import org.jspecify.annotations.Nullable;
  * reactions.runDue();
  * }</pre>
  *
- * <p>Commands complete without waiting for a majority. Not thread-safe.
+ * <p>Commands and reads complete without waiting for a majority, and the test delivers the events
+ * of a batch for each entity. Indexes, escrows and schedules need a {@code ClusterTestKit}; here,
+ * the test {@linkplain #onFind supplies} the pages of a query. Not thread-safe.
  */
 public final class ReactionTestKit {
   private record Entity<C, E, S>(
@@ -59,6 +64,11 @@ public final class ReactionTestKit {
   /** {source and target → the replica that ran the last command}. */
   private final Map<List<String>, String> lastSentAt = new HashMap<>();
 
+  /** {request of a batch that has taken effect → {entity → its events}}. */
+  private final Map<OriginId, Map<String, List<Dot>>> batches = new HashMap<>();
+
+  private final Map<String, Function<EntityQuery<?>, ?>> pages = new HashMap<>();
+
   private ReactionTestKit() {}
 
   /** Creates a kit without entities. */
@@ -76,6 +86,14 @@ public final class ReactionTestKit {
     if (entities.putIfAbsent(type.key(id), new Entity<>(type, id, kit)) != null) {
       throw new IllegalArgumentException("entity " + type.name() + "/" + id + " was added twice");
     }
+    return this;
+  }
+
+  /**
+   * Sets the function that returns a page for each query of a type, such as an {@code IndexPage}.
+   */
+  public ReactionTestKit onFind(EntityType<?, ?, ?> type, Function<EntityQuery<?>, ?> page) {
+    pages.put(type.name(), page);
     return this;
   }
 
@@ -187,17 +205,117 @@ public final class ReactionTestKit {
       this.replica = replica;
     }
 
-    @Override
     @SuppressWarnings("unchecked") // the entity was added under its type's name
-    public <C, T> CompletionStage<T> run(
-        EntityType<C, ?, T> type, String id, C command, OriginId request) {
+    private <C, T> Entity<C, Object, T> entity(EntityType<C, ?, T> type, String id) {
       Entity<C, Object, T> target = (Entity<C, Object, T>) entities.get(type.key(id));
       if (target == null) {
         throw new IllegalArgumentException(
             "entity " + type.name() + "/" + id + " not found; add it to the ReactionTestKit");
       }
+      return target;
+    }
+
+    private <C, T> Entity<C, Object, T> target(EntityType<C, ?, T> type, String id) {
+      Entity<C, Object, T> target = entity(type, id);
       targetsOf(reaction).add(type.name());
       catchUp(target.kit(), lastSentAt.put(List.of(source, type.key(id)), replica));
+      return target;
+    }
+
+    @Override
+    public <T> CompletionStage<T> get(EntityType<?, ?, T> type, String id) {
+      ReplicatedEntityTestKit<T, ?, ?> kit = entity(type, id).kit();
+      catchUp(kit, lastSentAt.get(List.of(source, type.key(id))));
+      return CompletableFuture.completedFuture(kit.at(replica).state());
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the test knows the class of the page
+    public <P> CompletionStage<P> find(EntityType<?, ?, ?> type, EntityQuery<P> query) {
+      Function<EntityQuery<?>, ?> page = pages.get(type.name());
+      if (page == null) {
+        throw new IllegalStateException(
+            ("entity type '" + type.name() + "' cannot be queried, because ReactionTestKit has no")
+                + " indexes; supply the page with onFind, or use a ClusterTestKit");
+      }
+      return CompletableFuture.completedFuture((P) page.apply(query));
+    }
+
+    @Override
+    public CompletionStage<List<EntityAnswer<?>>> run(
+        CommandBatch<?> batch, OriginId request, byte[] content) {
+      CompletableFuture<List<EntityAnswer<?>>> result = new CompletableFuture<>();
+      Map<String, List<Dot>> written = new HashMap<>();
+      for (CommandBatch.Member<?, ?> part : batch.parts()) {
+        target(part.type(), part.id());
+        if (written.put(part.type().key(part.id()), List.of()) != null) {
+          throw new IllegalArgumentException(
+              "the batch has two commands for "
+                  + part.type().name()
+                  + "/"
+                  + part.id()
+                  + "; combine them into one");
+        }
+      }
+      Map<String, List<Dot>> earlier = batches.get(request);
+      for (CommandBatch.Member<?, ?> part : batch.parts()) {
+        RuntimeException refusal =
+            earlier == null
+                ? refusalOf(part)
+                : earlier.keySet().equals(written.keySet())
+                    ? null
+                    : new RequestReusedException(request);
+        if (refusal != null) {
+          result.completeExceptionally(batch.refusalOf(part, refusal));
+          return result;
+        }
+      }
+      if (earlier == null) {
+        batch
+            .parts()
+            .forEach(part -> written.put(part.type().key(part.id()), write(part, request)));
+        if (written.values().stream().anyMatch(events -> !events.isEmpty())) {
+          batches.put(request, written);
+        }
+      }
+      List<EntityAnswer<?>> answers = new ArrayList<>();
+      batch.parts().forEach(part -> answers.add(answer(part, earlier == null ? written : earlier)));
+      result.complete(answers);
+      return result;
+    }
+
+    /** Decides a part without running it; returns null if it would be accepted. */
+    private <C, T> @Nullable CommandRefusedException refusalOf(CommandBatch.Member<C, T> part) {
+      Entity<C, Object, T> target = entity(part.type(), part.id());
+      T state = Copies.of(target.kit().at(replica).state());
+      try {
+        Effect<Object> effect =
+            target.type().factory().apply(part.id()).onCommand(state, part.command(), () -> state);
+        return effect instanceof Effect.Refuse<Object> refusal
+            ? new CommandRefusedException(refusal.code(), refusal.reason())
+            : null;
+      } catch (IllegalArgumentException e) {
+        return new CommandRefusedException(String.valueOf(e.getMessage()));
+      }
+    }
+
+    private <C, T> List<Dot> write(CommandBatch.Member<C, T> part, OriginId request) {
+      TestReplica<T, Object, C> at = entity(part.type(), part.id()).kit().at(replica);
+      return Backports.listOf(
+          at.run(part.command(), request).persisted().stream().map(ReplicatedEvent::dot));
+    }
+
+    private EntityAnswer<?> answer(CommandBatch.Member<?, ?> part, Map<String, List<Dot>> written) {
+      TestReplica<?, ?, ?> at = entity(part.type(), part.id()).kit().at(replica);
+      List<Dot> events = written.getOrDefault(part.type().key(part.id()), List.of());
+      return new EntityAnswer<>(
+          part.id(), at.state(), at.vector(), false, SessionToken.EMPTY, events, 0);
+    }
+
+    @Override
+    public <C, T> CompletionStage<T> run(
+        EntityType<C, ?, T> type, String id, C command, OriginId request) {
+      Entity<C, Object, T> target = target(type, id);
       CommandResult<T, Object, C> result = target.kit().at(replica).run(command, request);
       CompletableFuture<T> state = new CompletableFuture<>();
       if (result.refusal().isPresent()) {

@@ -16,6 +16,12 @@ public final class RefusalCodes {
    */
   public static final String NOT_LOADED = "not-loaded";
 
+  /**
+   * A reaction's batch was not run, because an earlier attempt of the same step has taken effect
+   * with other entities.
+   */
+  public static final String STEP_DONE = "step-done";
+
   private static final Pattern FORMAT = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
   private RefusalCodes() {}

@@ -20,12 +20,15 @@ import dev.converge.node.metrics.StuckWork;
 import dev.converge.node.metrics.TimerMetrics;
 import dev.converge.node.region.PartitionLeases;
 import dev.converge.node.region.RegionMember;
+import dev.converge.node.schedule.Schedule;
+import dev.converge.node.schedule.ScheduleStatus;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.AccessRulesProvider;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.store.internal.NodeStore;
 import dev.converge.node.sync.registry.DeviceRegistry;
 import dev.converge.node.telemetry.TelemetryService;
+import dev.converge.node.timer.Schedules;
 import dev.converge.node.timer.TimerIndexes;
 import dev.converge.node.timer.TimerPlacement;
 import dev.converge.node.timer.Timers;
@@ -74,6 +77,7 @@ public final class FeatureWiring implements NodeFeatures {
   Optional<RegionStates> region = Optional.empty();
   private TimerIndexes timers = new TimerIndexes(List.of());
   private TimerIndexes stages = new TimerIndexes(List.of());
+  private Optional<Schedules> schedules = Optional.empty();
   private Optional<HttpWiring> http = Optional.empty();
 
   public FeatureWiring(NodeSetup setup, Lifetime lifetime) {
@@ -140,8 +144,13 @@ public final class FeatureWiring implements NodeFeatures {
   }
 
   @Override
-  public List<EntityType<?, ?, ?>> internalTypes() {
-    return List.of(DeviceRegistry.TYPE);
+  public List<EntityType<?, ?, ?>> internalTypes(List<Schedule> declared) {
+    if (declared.isEmpty()) {
+      return List.of(DeviceRegistry.TYPE);
+    }
+    Schedules all = new Schedules(declared, setup.wallMillis(), lifetime.ended());
+    schedules = Optional.of(all);
+    return List.of(DeviceRegistry.TYPE, all.type());
   }
 
   @Override
@@ -170,6 +179,10 @@ public final class FeatureWiring implements NodeFeatures {
   @Override
   public void startTimers(Partitions partitions, IndexService indexes) {
     metrics.addIndexes(indexes);
+    schedules.ifPresent(all -> {
+      lifetime.add("schedules", all::close);
+      all.start(partitions, setup.config().timers().takeoverDelay());
+    });
     if (!timers.isEmpty()) {
       start(timers, metrics.registerTimers(), partitions, indexes);
     }
@@ -286,6 +299,13 @@ public final class FeatureWiring implements NodeFeatures {
   @Override
   public CompletionStage<MetricSnapshots> metrics() {
     return metrics.snapshots();
+  }
+
+  @Override
+  public CompletionStage<List<ScheduleStatus>> schedules(Entities entities) {
+    return schedules
+        .map(all -> all.status(entities))
+        .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
   }
 
   @Override

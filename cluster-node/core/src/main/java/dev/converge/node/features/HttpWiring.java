@@ -5,6 +5,7 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.http.admin.AdminApi;
 import dev.converge.node.http.edge.EdgeApi;
 import dev.converge.node.http.entity.EntityApi;
+import dev.converge.node.http.entity.ScheduleRoutes;
 import dev.converge.node.http.files.FileApi;
 import dev.converge.node.http.server.HttpApi;
 import dev.converge.node.http.server.RouteGroup;
@@ -72,6 +73,7 @@ record HttpWiring(HttpApi api, Optional<DeviceServices> edge) {
     List<RouteGroup> routes =
         List.of(
             new EntityApi(entities, partitions, services.indexes(), features.webhooks),
+            new ScheduleRoutes(() -> features.schedules(entities)),
             new FileApi(features.files),
             new StoreApi(store.data()),
             new StreamApi(entities, store.data()),

@@ -12,6 +12,7 @@ import dev.converge.node.index.internal.KeyRange.Position;
 import dev.converge.node.index.internal.TextQuery;
 import dev.converge.node.index.internal.TextRank;
 import dev.converge.node.json.Json;
+import dev.converge.pekko.EntityQuery;
 import dev.converge.pekko.SessionToken;
 import dev.converge.replica.remote.Wire;
 import java.time.Duration;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * point; ISO 8601 timestamps with an offset sort by time. A range with only one bound stays within
  * the JSON type of that bound, except that {@code above(null)} selects every other value.
  */
-public final class IndexQuery {
+public final class IndexQuery implements EntityQuery<IndexPage> {
   @InternalApi public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
   private static final int MAX_LIMIT = 1_000;

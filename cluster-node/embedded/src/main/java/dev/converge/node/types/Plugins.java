@@ -27,6 +27,9 @@ public final class Plugins {
   private static final String ACTORS = "META-INF/services/dev.converge.node.ActorPlugin";
   private static final String ADAPTERS = "META-INF/services/" + MigrationAdapter.class.getName();
 
+  private static final String SCHEDULES =
+      "META-INF/services/dev.converge.node.schedule.SchedulePlugin";
+
   private Plugins() {}
 
   /**
@@ -57,7 +60,8 @@ public final class Plugins {
   /** Returns whether a jar can be read; a class loader would skip an unreadable one silently. */
   private static boolean isReadable(Path file) {
     try (JarFile jar = new JarFile(file.toFile())) {
-      if (Stream.of(SERVICES, ACTORS, ADAPTERS).allMatch(name -> jar.getEntry(name) == null)) {
+      if (Stream.of(SERVICES, ACTORS, ADAPTERS, SCHEDULES)
+          .allMatch(name -> jar.getEntry(name) == null)) {
         LOG.warn("plugin {} declares no entity types: it does not contain {}", file, SERVICES);
       }
       return true;

@@ -7,6 +7,7 @@ import dev.converge.node.entity.HostedType;
 import dev.converge.node.index.internal.IndexDefinition;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.lifecycle.internal.OptionalLibrary;
+import dev.converge.node.schedule.Schedule;
 import dev.converge.pekko.EntityType;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.List;
@@ -40,6 +41,12 @@ record NoFeatures(NodeSetup setup) implements NodeFeatures {
         "authentication");
     refuse(setup.config().files().isEnabled(), "converge.files");
     refuse(!config.rules().access().isEmpty(), "an access rule or a schema");
+  }
+
+  @Override
+  public List<EntityType<?, ?, ?>> internalTypes(List<Schedule> schedules) throws StartupException {
+    refuse(!schedules.isEmpty(), "a schedule");
+    return List.of();
   }
 
   @Override

@@ -9,6 +9,8 @@ import dev.converge.node.index.internal.IndexService;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.PartitionLeases;
 import dev.converge.node.region.RegionMember;
+import dev.converge.node.schedule.Schedule;
+import dev.converge.node.schedule.ScheduleStatus;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NodeClock;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
@@ -72,10 +75,8 @@ public interface NodeFeatures {
       List<HostedType<?, ?, ?>> hosted, Function<Duration, BooleanSupplier> watchLag)
       throws StartupException {}
 
-  /** Returns the types that features use themselves. */
-  default List<EntityType<?, ?, ?>> internalTypes() {
-    return List.of();
-  }
+  /** Returns the types that features use themselves, including that of the schedules. */
+  List<EntityType<?, ?, ?>> internalTypes(List<Schedule> schedules) throws StartupException;
 
   /** Validates timers, lifetimes and webhooks, and returns the indexes that they need. */
   List<IndexDefinition> declare(
@@ -126,6 +127,10 @@ public interface NodeFeatures {
   default void connectMqtt(ActorSystem<Void> system) throws StartupException {}
 
   CompletionStage<MetricSnapshots> metrics();
+
+  default CompletionStage<List<ScheduleStatus>> schedules(Entities entities) {
+    return CompletableFuture.completedFuture(List.of());
+  }
 
   /** Makes clients close their connections after the next response. */
   default void leave() {}

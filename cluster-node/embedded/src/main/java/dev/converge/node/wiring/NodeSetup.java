@@ -3,6 +3,7 @@ package dev.converge.node.wiring;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.internal.RegionSettings;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.schedule.Schedule;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.pekko.EntityType;
 import dev.converge.replica.partition.PartitionId;
@@ -19,6 +20,7 @@ import java.util.function.LongSupplier;
  *
  * @param ownTypes the program's entity types that only Java callers can use
  * @param servedTypes those that HTTP clients and devices may use too
+ * @param schedules the program's schedules, without those of plugins
  * @param hasHttp whether the node serves HTTP and devices
  * @param runsActorPlugins whether it joins the Pekko cluster for plugins
  * @param region present for a worker, whose {@code config} then has the region's name
@@ -28,6 +30,7 @@ public record NodeSetup(
     NodeConfig config,
     List<EntityType<?, ?, ?>> ownTypes,
     List<HostedType<?, ?, ?>> servedTypes,
+    List<Schedule> schedules,
     LongSupplier wallMillis,
     boolean hasHttp,
     boolean runsActorPlugins,
@@ -67,6 +70,14 @@ public record NodeSetup(
   /** Returns a copy that serves neither HTTP nor devices. */
   NodeSetup withoutHttp() {
     return new NodeSetup(
-        config, ownTypes, servedTypes, wallMillis, false, runsActorPlugins, region, isPrepared);
+        config,
+        ownTypes,
+        servedTypes,
+        schedules,
+        wallMillis,
+        false,
+        runsActorPlugins,
+        region,
+        isPrepared);
   }
 }

@@ -4,16 +4,21 @@ import dev.converge.node.cluster.internal.LinkAddresses;
 import dev.converge.node.config.internal.NetworkConfig;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.Entities;
+import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NodeClock;
+import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.batch.Batch;
 import dev.converge.replica.Partitions;
 import dev.converge.replica.connection.ConnectionSettings;
 import dev.converge.replica.connection.PeerConnections;
+import dev.converge.replica.entity.EntityResources;
 import dev.converge.replica.entity.command.WaitingLimit;
 import dev.converge.replica.threads.ThreadScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
 
 /**
@@ -24,6 +29,18 @@ import java.util.function.BiPredicate;
 public record ReplicationWiring(PeerConnections connections, NodeClock clock, Entities entities) {
 
   private static final Duration WITNESS_INTERVAL = Duration.ofSeconds(1);
+
+  private record Routes(Entities all) implements EntityResources.Router {
+    @Override
+    public <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id) {
+      return all.get(type, id);
+    }
+
+    @Override
+    public CompletionStage<Batch.Result> run(Batch batch, RunOptions options) {
+      return all.run(batch, options);
+    }
+  }
 
   /** Starts the replicas. A worker's start later, as their partitions are assigned. */
   static ReplicationWiring start(
@@ -43,7 +60,7 @@ public record ReplicationWiring(PeerConnections connections, NodeClock clock, En
     Optional<Entities> routed = routed(setup, storage, types.all());
     if (routed.isPresent()) {
       Entities all = routed.get();
-      storage.shared().entities().routeBy(all::get, partitions.layout());
+      storage.shared().entities().routeBy(new Routes(all), partitions.layout());
       lifetime.add("entity routing", () -> StartedParts.await(all.stop()));
     }
     BiPredicate<String, Long> release = features.beforePartitions(storage, types, clock);

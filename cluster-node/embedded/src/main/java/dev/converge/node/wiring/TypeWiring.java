@@ -9,6 +9,7 @@ import dev.converge.node.entity.ReadyMadeTypes;
 import dev.converge.node.index.internal.IndexDefinition;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.lifecycle.internal.OptionalLibrary;
+import dev.converge.node.schedule.Schedule;
 import dev.converge.node.types.CrdtTypes;
 import dev.converge.node.types.Lifetimes;
 import dev.converge.node.types.Plugins;
@@ -79,9 +80,11 @@ public record TypeWiring(
         hosted, maxLag -> watchLag(partitions, maxLag, setup.wallMillis(), lifetime));
     List<EntityType<?, ?, ?>> all = new ArrayList<>(setup.ownTypes());
     hosted.forEach(type -> all.add(type.type()));
-    all.addAll(features.internalTypes());
+    List<Schedule> schedules = DeclaredSchedules.load(setup, plugins);
+    all.addAll(features.internalTypes(schedules));
     List<IndexDefinition> indexes =
         new ArrayList<>(IndexDefinition.declared(config.indexes(), all, hosted));
+    DeclaredSchedules.check(schedules, indexes, setup);
     if (indexes.stream().anyMatch(IndexDefinition::isText)) {
       OptionalLibrary.LUCENE.require("a text index");
     }

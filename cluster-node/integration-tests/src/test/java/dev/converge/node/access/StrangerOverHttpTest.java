@@ -73,7 +73,7 @@ class StrangerOverHttpTest {
           POST /v1/entities/{type}/{id}/erase, GET /v1/entities/{type}/{id}/export, GET /v1/hooks,
           POST /v1/hooks/retry, POST /v1/hooks/{type}/{id}/retry, POST /v1/hooks/{type}/{id}/skip,
           POST /v1/shares/reclaim,
-          GET /v1/feed, GET /v1/devices, POST /v1/devices, GET /v1/devices/{device},
+          GET /v1/schedules, GET /v1/feed, GET /v1/devices, POST /v1/devices, GET /v1/devices/{device},
           DELETE /v1/devices/{device}, GET /v1/recording, GET /v1/telemetry/{device},
           GET /v1/cluster, GET /v1/status, POST /v1/drain, GET /metrics, GET /v1/replicas,
           POST /v1/replicas/retire, POST /v1/replicas/restore, GET /v1/backup, GET /v1/faults,

@@ -4,27 +4,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.crdt.internal.Sha256;
 import dev.converge.engine.event.OriginId;
-import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.Folded;
-import dev.converge.pekko.EntityDamagedException;
+import dev.converge.entity.internal.types.Keys;
+import dev.converge.pekko.CommandBatch;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityQuery;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.FinalEvent;
 import dev.converge.pekko.Reaction;
-import dev.converge.pekko.ReactionContext;
-import dev.converge.pekko.WriteLevelNotReachedException;
-import java.util.ArrayList;
+import java.time.Instant;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A reaction as its entity type declares it.
@@ -40,10 +34,22 @@ public record NamedReaction<E, S>(
     Set<String> targets) {
   private static final int KEY_DIGITS = 32;
 
-  /** The receiver of a reaction's commands. */
+  /** The receiver of a reaction's commands, reads and queries. */
   public interface Commands {
     /** Runs a command; completes with the target's state. */
     <C, T> CompletionStage<T> run(EntityType<C, ?, T> type, String id, C command, OriginId request);
+
+    /**
+     * Runs a batch; completes with the responses to its parts.
+     *
+     * @param content identifies the batch's entities
+     */
+    CompletionStage<List<EntityAnswer<?>>> run(
+        CommandBatch<?> batch, OriginId request, byte[] content);
+
+    <T> CompletionStage<T> get(EntityType<?, ?, T> type, String id);
+
+    <P> CompletionStage<P> find(EntityType<?, ?, ?> type, EntityQuery<P> query);
   }
 
   /**
@@ -84,13 +90,10 @@ public record NamedReaction<E, S>(
    * @return completes when the reaction and its commands are done
    */
   public CompletionStage<?> call(FinalEvent<E> event, S state, Commands commands) {
-    ReactionCall<S> at =
-        new ReactionCall<>(event.id(), state, key(name, awaitsFinality, event), commands);
     E effect = event.outcome().effect().orElseThrow(IllegalStateException::new);
-    CompletionStage<?> returned =
-        Objects.requireNonNull(
-            reaction.react(effect, at), "reaction '" + name + "' returned null instead of a stage");
-    return returned.thenCompose(done -> at.commandsDone());
+    String entity = Keys.key(event.type(), event.id());
+    return new ReactionCall<>(entity, state, key(name, awaitsFinality, event), commands)
+        .complete(name, reaction, effect);
   }
 
   /**
@@ -112,75 +115,13 @@ public record NamedReaction<E, S>(
     return key(name, type, id, "erasure");
   }
 
+  /** Returns the idempotency key of a schedule's run for an entity. */
+  public static String scheduleKey(String name, String type, String id, Instant time) {
+    return key(name, type, id, "schedule " + time.toEpochMilli());
+  }
+
   private static String key(String name, String type, String id, String identity) {
     String text = type + " " + id.length() + " " + id + " " + identity;
     return name + "-" + Sha256.hex(text.getBytes(UTF_8)).substring(0, KEY_DIGITS);
-  }
-
-  /** One call of a reaction, which names and tracks the commands that it sends. Thread-safe. */
-  static final class ReactionCall<S> implements ReactionContext<S> {
-    /** Clients cannot send a request id with a leading tilde, so they cannot preempt a command. */
-    private static final String REQUEST_PREFIX = "~reaction/";
-
-    private final String id;
-    private final S state;
-    private final String key;
-    private final Commands commands;
-
-    // Guarded by this:
-    private final Map<String, Integer> sentTo = new HashMap<>();
-    private final List<CompletableFuture<?>> outcomes = new ArrayList<>();
-
-    ReactionCall(String id, S state, String key, Commands commands) {
-      this.id = id;
-      this.state = state;
-      this.key = key;
-      this.commands = commands;
-    }
-
-    @Override
-    public String id() {
-      return id;
-    }
-
-    @Override
-    public S state() {
-      return state;
-    }
-
-    @Override
-    public String key() {
-      return key;
-    }
-
-    @Override
-    public synchronized <C, T> CompletionStage<T> run(
-        EntityType<C, ?, T> type, String target, C command) {
-      int number = sentTo.getOrDefault(type.key(target), 0) + 1;
-      sentTo.put(type.key(target), number);
-      CompletionStage<T> result =
-          commands.run(type, target, command, new OriginId(REQUEST_PREFIX + key + "/" + number));
-      outcomes.add(result.handle((value, error) -> requireKnown(error)).toCompletableFuture());
-      return result;
-    }
-
-    private static boolean requireKnown(@Nullable Throwable error) {
-      Throwable cause = error;
-      while (cause instanceof CompletionException) {
-        cause = cause.getCause();
-      }
-      if (cause instanceof EntityUnavailableException
-          || cause instanceof WriteLevelNotReachedException
-          || cause instanceof EntityDamagedException
-          || cause instanceof FoldException) {
-        throw new CompletionException(cause);
-      }
-      return true;
-    }
-
-    /** Completes when all commands so far have ended; fails if one must be sent again. */
-    synchronized CompletionStage<Void> commandsDone() {
-      return CompletableFuture.allOf(outcomes.toArray(new CompletableFuture<?>[0]));
-    }
   }
 }

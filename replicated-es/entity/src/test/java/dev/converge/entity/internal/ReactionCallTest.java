@@ -2,16 +2,12 @@ package dev.converge.entity.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.EventContext;
-import dev.converge.entity.internal.NamedReaction.ReactionCall;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 /** Which failures of its commands a reaction cannot ignore. */
@@ -38,15 +34,8 @@ class ReactionCallTest {
   private static final EntityType<Tick, Tick, Integer> TICKS = EntityType.of("ticks", Ticks::new);
 
   private static boolean isRetriedAfter(RuntimeException failure) {
-    NamedReaction.Commands failing =
-        new NamedReaction.Commands() {
-          @Override
-          public <C, T> CompletionStage<T> run(
-              EntityType<C, ?, T> type, String id, C command, OriginId request) {
-            return CompletableFuture.failedFuture(failure);
-          }
-        };
-    ReactionCall<Integer> at = new ReactionCall<>("o1", 0, "key", failing);
+    ReactionCall<Integer> at =
+        new ReactionCall<>(TICKS.key("o1"), 0, "key", new FailingCommands(failure));
     at.run(TICKS, "a", new Tick(1));
     return at.commandsDone().toCompletableFuture().isCompletedExceptionally();
   }

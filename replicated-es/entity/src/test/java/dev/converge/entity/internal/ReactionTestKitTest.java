@@ -9,7 +9,6 @@ import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.testkit.ReplicatedEntityTestKit;
-import dev.converge.entity.internal.NamedReaction.ReactionCall;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityTestKit;
 import dev.converge.pekko.EntityType;
@@ -20,7 +19,6 @@ import dev.converge.pekko.ReactionTestKit;
 import dev.converge.pekko.ReplicatedEntity;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
@@ -187,17 +185,12 @@ class ReactionTestKitTest {
 
   @Test
   void aCommandWithAnUnknownOutcomeFailsTheCallEvenIfItIsIgnored() {
-    NamedReaction.Commands unavailable =
-        new NamedReaction.Commands() {
-          @Override
-          public <C, T> CompletionStage<T> run(
-              EntityType<C, ?, T> type, String id, C command, OriginId request) {
-            return CompletableFuture.failedFuture(new EntityUnavailableException("closed", null));
-          }
-        };
-    ReactionCall<Integer> at = new ReactionCall<>("o1", 0, "key", unavailable);
+    var unavailable = new FailingCommands(new EntityUnavailableException("closed", null));
+    ReactionCall<Integer> at = new ReactionCall<>(ORDER.key("o1"), 0, "key", unavailable);
     at.run(STOCK, "tea", new Take(1));
     assertThat(at.commandsDone().toCompletableFuture().isCompletedExceptionally()).isTrue();
+    assertThatThrownBy(() -> at.get(STOCK, "tea").toCompletableFuture().join())
+        .hasMessageContaining("closed");
   }
 
   @Test

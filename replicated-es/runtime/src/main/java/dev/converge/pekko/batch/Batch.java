@@ -1,5 +1,7 @@
 package dev.converge.pekko.batch;
 
+import dev.converge.crdt.internal.InternalApi;
+import dev.converge.pekko.CommandBatch;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.SessionToken;
@@ -20,7 +22,7 @@ import java.util.Objects;
  *
  * <p>Not thread-safe.
  */
-public final class Batch {
+public final class Batch implements CommandBatch<Batch.Result> {
   /** The maximum number of commands in a batch. */
   public static final int MAX_PARTS = 100;
 
@@ -31,7 +33,8 @@ public final class Batch {
    *
    * @param index its position in the batch, from 0
    */
-  public record Part<C, S>(int index, EntityType<C, ?, S> type, String id, C command) {}
+  public record Part<C, S>(int index, EntityType<C, ?, S> type, String id, C command)
+      implements Member<C, S> {}
 
   /**
    * The response to a batch.
@@ -79,7 +82,20 @@ public final class Batch {
   }
 
   /** Returns the commands that have been added so far, in order. */
+  @Override
   public List<Part<?, ?>> parts() {
     return List.copyOf(parts);
+  }
+
+  @InternalApi
+  @Override
+  public Result resultOf(List<EntityAnswer<?>> answers) {
+    return new Result(answers);
+  }
+
+  @InternalApi
+  @Override
+  public BatchRefusedException refusalOf(Member<?, ?> part, RuntimeException cause) {
+    return new BatchRefusedException(part.index(), part.type().name() + "/" + part.id(), cause);
   }
 }

@@ -1,8 +1,11 @@
 package dev.converge.replica.entity;
 
 import dev.converge.entity.internal.EntityLifetime;
+import dev.converge.pekko.EntityQuery;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.batch.Batch;
 import dev.converge.replica.entity.storage.OptionalSteps;
 import dev.converge.replica.entity.storage.ReaderStates;
 import dev.converge.replica.memory.MemoryBudget;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -55,6 +59,7 @@ public final class EntityResources implements AutoCloseable {
   private final EntityCacheGroup caches = new EntityCacheGroup();
   private final Map<Duration, Ticker> tickers = new ConcurrentHashMap<>();
   private final AtomicLong openings = new AtomicLong();
+  private final CompletableFuture<Finder> finder = new CompletableFuture<>();
   private volatile @Nullable Router router;
   private volatile List<ChangeReceiver> receivers = List.of();
   private volatile Map<String, EntityLifetime<?, ?>> lifetimes = Map.of();
@@ -64,6 +69,15 @@ public final class EntityResources implements AutoCloseable {
   public interface Router {
     /** Returns a reference to an entity in any partition. */
     <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id);
+
+    /** Runs a batch in any partition. */
+    CompletionStage<Batch.Result> run(Batch batch, RunOptions options);
+  }
+
+  /** The secondary indexes of a node. */
+  public interface Finder {
+    /** Returns a page, once the index includes the node's journal. */
+    <P> CompletionStage<P> find(EntityType<?, ?, ?> type, EntityQuery<P> query);
   }
 
   /** Creates the resources of a node with so many partitions. */
@@ -85,6 +99,11 @@ public final class EntityResources implements AutoCloseable {
   public void routeBy(Router all, PartitionLayout placement) {
     layout = placement;
     router = all;
+  }
+
+  /** Sets how reactions query. The indexes start after the partitions, so queries wait for this. */
+  public void findWith(Finder indexes) {
+    finder.complete(indexes);
   }
 
   /** Sets the reactions of the node's configuration. Call it before a partition opens. */
@@ -208,7 +227,24 @@ public final class EntityResources implements AutoCloseable {
       if (isInPartition(id)) {
         return new LocalRef<>(own, partition, type, id);
       }
-      return Objects.requireNonNull(router, "commands are not routed").get(type, id);
+      return router().get(type, id);
+    }
+
+    /** Returns the way to the other partitions. */
+    public Router router() {
+      return Objects.requireNonNull(router, "commands are not routed");
+    }
+
+    public CompletionStage<Finder> finder() {
+      return finder;
+    }
+
+    public PartitionLayout layout() {
+      return layout;
+    }
+
+    public PartitionId partition() {
+      return partition;
     }
 
     /** Returns whether an entity belongs to this view's partition. */

@@ -176,7 +176,7 @@ public final class IndexDefinition {
     return type;
   }
 
-  String name() {
+  public String name() {
     return name;
   }
 

@@ -23,11 +23,13 @@ import dev.converge.node.http.entity.FakeEntities;
 import dev.converge.node.http.entity.FakeLists;
 import dev.converge.node.http.entity.HookRoutes;
 import dev.converge.node.http.entity.ListRoutes;
+import dev.converge.node.http.entity.ScheduleRoutes;
 import dev.converge.node.http.entity.TypeRoutes;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.http.store.RequestMemory;
 import dev.converge.node.http.store.StoreRoutes;
 import dev.converge.node.metrics.RegionView;
+import dev.converge.node.schedule.ScheduleStatus;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.store.StoreType;
 import dev.converge.node.store.internal.ReplicatedStore;
@@ -116,6 +118,14 @@ class OpenApiTest {
             entities.names(),
             () -> CompletableFuture.completedFuture(List.of()))
         .addTo(router);
+    ScheduleStatus nightly =
+        new ScheduleStatus(
+            "nightly",
+            "daily at 02:00 in UTC",
+            Optional.of(Instant.EPOCH),
+            Optional.empty(),
+            Instant.EPOCH);
+    new ScheduleRoutes(() -> CompletableFuture.completedFuture(List.of(nightly))).addTo(router);
     new TypeRoutes(types, AccessRules.NONE, List.of()).addTo(router);
     new SessionRoutes(AccessGuard.NONE, RuleCheck.NONE).addTo(router);
     Region.WorkerState worker = new Region.WorkerState("eu-1", 1, "Up", true, List.of(0), Map.of());
@@ -288,6 +298,7 @@ class OpenApiTest {
       {"GET", "/v1/conflicts", "", "/v1/conflicts"},
       {"GET", "/v1/entities/counter/c/conflicts", "", "/v1/entities/{type}/{id}/conflicts"},
       {"GET", "/v1/types/cart", "", "/v1/types/{type}"},
+      {"GET", "/v1/schedules", "", "/v1/schedules"},
       {"GET", "/v1/hooks", "", "/v1/hooks"},
       {"POST", "/v1/hooks/retry", "{}", "/v1/hooks/retry"},
       {"POST", "/v1/hooks/cart/c/retry", "{}", "/v1/hooks/{type}/{id}/retry"},

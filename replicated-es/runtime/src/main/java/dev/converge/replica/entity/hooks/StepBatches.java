@@ -1,0 +1,54 @@
+package dev.converge.replica.entity.hooks;
+
+import dev.converge.engine.event.OriginId;
+import dev.converge.entity.internal.ReactionCall;
+import dev.converge.pekko.Entities;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.WriteLevelNotReachedException;
+import dev.converge.pekko.batch.Batch;
+import dev.converge.replica.entity.EntityResources;
+import dev.converge.replica.entity.EntityRuntime;
+import dev.converge.replica.entity.LocalBatch;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
+/** The batches of reactions, whose request id stays the same when a retry has other entities. */
+public final class StepBatches {
+  private StepBatches() {}
+
+  /** Works like {@link LocalBatch#partsOf}, but keeps the request id of a reaction as it is. */
+  public static List<LocalBatch.Part<?, ?, ?>> partsOf(
+      List<Batch.Part<?, ?>> commands, RunOptions options) {
+    OriginId request = options.request();
+    return request != null && ReactionCall.isOwn(request)
+        ? commands.stream().<LocalBatch.Part<?, ?, ?>>map(it -> running(it, options)).toList()
+        : LocalBatch.partsOf(commands, options);
+  }
+
+  private static <C, S> LocalBatch.Part<C, ?, S> running(
+      Batch.Part<C, S> part, RunOptions options) {
+    return new LocalBatch.Part<>(part.type(), part.id(), ref -> ref.run(part.command(), options));
+  }
+
+  /** Runs a batch that has passed {@link LocalBatch#check}, and fails like {@link Entities#run}. */
+  static CompletionStage<List<EntityAnswer<?>>> run(
+      EntityRuntime own, Batch batch, RunOptions options) {
+    EntityResources.View shared = own.shared();
+    // A closing partition waits for its reactions, and is no longer found by the router.
+    if (!shared.isInPartition(batch.parts().getFirst().id())) {
+      return shared.router().run(batch, options).thenApply(Batch.Result::answers);
+    }
+    return LocalBatch.run(own, shared.partition(), partsOf(batch.parts(), options))
+        .handle((outcome, error) -> {
+          if (error != null) {
+            throw new CompletionException(Entities.unwrapped(error));
+          }
+          if (outcome.late() != null) {
+            throw new WriteLevelNotReachedException(outcome.late(), outcome.answers().getFirst());
+          }
+          return outcome.answers();
+        });
+  }
+}
