@@ -38,6 +38,13 @@ function convergeRows([first, second]) {
     'Majority write': (n) => write('note', 'write=majority', n),
     'Final write': (n) => write('note', 'write=final', n),
     'Linearizable command': (n) => write('stock', '', n),
+    'Batch with a linearizable part': (n) =>
+      post(`${first.url}/v1/batch`, {
+        commands: [
+          ...['stock', 'note'].map((type) => ({ type, id: `d${n}`, body: { command: 'replace', fields: fieldsOf(n) } })),
+          { type: 'escrow', id: 'tea', body: { command: 'take', amount: 1 } },
+        ],
+      }),
     'Majority read': () => read('majority'),
     'Linearizable read': () => read('linearizable'),
     'Store: default write': (n) => set('local', n),
@@ -106,6 +113,7 @@ await run(async () => {
     documents: { note: { resolver: 'last-writer-wins' }, stock: { resolver: 'linearizable' } },
   });
   await post(`${nodes[0].url}/v1/entities/stock/known?timeout=60s`, { command: 'replace', fields: fieldsOf(0) });
+  await post(`${nodes[0].url}/v1/entities/escrow/tea`, { command: 'add', amount: 1e6 });
   const idle = await measure('Converge', links, convergeRows(nodes));
   const numbers = Array.from({ length: BULK }, (_, i) => i);
   const bytes = await trafficOf(links, idle, async () => {

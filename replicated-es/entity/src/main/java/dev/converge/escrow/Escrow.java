@@ -90,12 +90,6 @@ public final class Escrow extends ReplicatedEntity<EscrowCommand, EscrowEvent, E
     return type.events() == TYPE.events();
   }
 
-  /** Returns a state with the units of a hold sold, which is what access rules must judge. */
-  @InternalApi
-  public static EscrowState asIfSold(EscrowState state, String hold) {
-    return Ledger.asIfSold(state, hold);
-  }
-
   @Override
   public EscrowState emptyState() {
     return EscrowState.EMPTY;

@@ -73,13 +73,6 @@ final class Ledger {
     return it.state(counted);
   }
 
-  /** See {@link Escrow#asIfSold}. */
-  static EscrowState asIfSold(EscrowState state, String hold) {
-    Ledger it = new Ledger(state, 0);
-    it.sellHeld(hold);
-    return it.state(state.bookkeeping().counted());
-  }
-
   /** Returns what a state remembers of the name of a sale. */
   static long hashOf(String sale) {
     return ByteBuffer.wrap(Sha256.of(sale.getBytes(UTF_8))).getLong();

@@ -65,7 +65,7 @@ public interface ReactionContext<S> {
   /**
    * Runs a batch once, and waits until a majority of the replicas has its events. The batch must
    * have a command for the entity of this reaction, and that command must write an event, by which
-   * a retry recognizes the step.
+   * a retry recognizes the step. A linearizable part takes the place of that command.
    *
    * @return the result. Fails with a {@code BatchRefusedException} if a command is rejected, or
    *     with the code {@link RefusalCodes#STEP_DONE} if the step has taken effect with other

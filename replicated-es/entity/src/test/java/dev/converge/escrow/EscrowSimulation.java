@@ -324,8 +324,8 @@ final class EscrowSimulation {
     if (command instanceof Hold hold) {
       assertThat(List.of(after.sold(), after.shares()))
           .containsExactly(before.sold(), before.shares());
-      assertThat(Escrow.asIfSold(after, hold.hold()).sold())
-          .isEqualTo(before.sold() + hold.take().amount());
+      assertThat(after.bookkeeping().holds().get(hold.hold()).units())
+          .isEqualTo(hold.take().amount());
     } else if (event instanceof EscrowEvent.Added it && request.isKeyed() && !it.provisional()) {
       count("certain delivery with a key");
     } else if (event instanceof EscrowEvent.HandedOver) {

@@ -7,6 +7,7 @@ import dev.converge.crdt.internal.InternalApi;
 import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.TypesStatus.Difference;
 import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.replica.entity.command.PendingBatch;
 import dev.converge.replica.feed.FeedReaders;
 import dev.converge.replica.feed.FeedReplica;
 import dev.converge.replica.feed.FeedSource;
@@ -244,7 +245,7 @@ public final class FinalFeed {
   public CompletionStage<FirstStates> firstStates(
       String from, int limit, String type, Predicate<EntityKey> wanted) {
     requirePositive(limit);
-    return new FirstStatesReader(source, limit, type, wanted).read(from);
+    return new FirstStatesReader(source, limit, type, shown(wanted)).read(from);
   }
 
   private static void requirePositive(int limit) {
@@ -261,7 +262,12 @@ public final class FinalFeed {
       boolean needsStates) {
     requirePositive(limit);
     source.scope().require(from);
-    return pages.read(source, from, limit, filter, reportsUnreadable, needsStates);
+    return pages.read(source, from, limit, shown(filter), reportsUnreadable, needsStates);
+  }
+
+  /** The parts of a batch must not show before they are written to their own entities. */
+  private static Predicate<EntityKey> shown(Predicate<EntityKey> wanted) {
+    return entity -> !entity.type().equals(PendingBatch.TYPE.name()) && wanted.test(entity);
   }
 
   /** Returns whether this node hosts an entity type. */

@@ -16,6 +16,7 @@ import dev.converge.node.types.Plugins;
 import dev.converge.pekko.EntityType;
 import dev.converge.replica.Partitions;
 import dev.converge.replica.entity.ActorLink;
+import dev.converge.replica.entity.command.PendingBatch;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.remote.Region;
 import dev.converge.replica.threads.ThreadScheduler;
@@ -82,6 +83,9 @@ public record TypeWiring(
     hosted.forEach(type -> all.add(type.type()));
     List<Schedule> schedules = DeclaredSchedules.load(setup, plugins);
     all.addAll(features.internalTypes(schedules));
+    if (all.stream().anyMatch(PendingBatch::isDecidedBy)) {
+      all.add(PendingBatch.TYPE);
+    }
     List<IndexDefinition> indexes =
         new ArrayList<>(IndexDefinition.declared(config.indexes(), all, hosted));
     DeclaredSchedules.check(schedules, indexes, setup);

@@ -3,10 +3,12 @@ package dev.converge.node.access;
 import static dev.converge.node.RuledNode.OPERATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.RuledNode;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +75,40 @@ class EscrowUnderRulesTest {
       assertThat(node.send(ada, "POST", TEA, "{'command':'reopen'}").statusCode()).isEqualTo(403);
       assertThat(node.send(ada, "POST", TEA, command("take", 1)).body()).contains("is closed");
       node.post(staff, TEA, command("writeOff", 2));
+    }
+  }
+
+  @Test
+  void eachPartOfABatchWithALinearizableOneMeetsItsRules() throws Exception {
+    String rules =
+        """
+        converge.documents.voucher.resolver = linearizable
+        converge.access.voucher { readers = "['team:customers']", create = "doc.by == user.id" }
+        converge.access.escrow { readers = "['team:customers']", update = "doc.sold - old.sold <= 4" }
+        """;
+    String voucher =
+        ",{'type':'voucher','id':'v','ifNoneMatch':'*','body':{'command':'patch','fields':{'by':'%s'}}}]}";
+    try (RuledNode node = new RuledNode(folder, rules)) {
+      String ada = node.member("ada", "customers", "write");
+      node.post(OPERATOR, TEA, command("add", 20));
+      for (String denied :
+          List.of(
+              order("many", 5).replace("]}", voucher.formatted("ada")),
+              order("foreign", 1)
+                  .replace("customers", "others")
+                  .replace("]}", voucher.formatted("ada")),
+              order("stolen", 1).replace("]}", voucher.formatted("eve")))) {
+        assertThat(node.send(ada, "POST", "/v1/batch", denied).statusCode()).isEqualTo(403);
+      }
+
+      JsonNode sold =
+          node.post(ada, "/v1/batch", order("first", 4).replace("]}", voucher.formatted("ada")));
+
+      assertThat(sold.at("/results/1/state/sold").asInt()).isEqualTo(4);
+      assertThat(node.get(ada, "/v1/entities/job").toString())
+          .contains("first")
+          .doesNotContain("many", "stolen");
+      assertThat(node.get(OPERATOR, "/v1/entities/job/first/history").toString()).contains("ada");
     }
   }
 }

@@ -9,11 +9,13 @@ import dev.converge.escrow.Escrow;
 import dev.converge.escrow.EscrowCommand;
 import dev.converge.escrow.EscrowState;
 import dev.converge.node.ConvergeNode;
+import dev.converge.node.linearizable.Pharmacy;
 import dev.converge.node.region.TestRegion;
 import dev.converge.node.testing.Waits;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.batch.Batch;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +34,8 @@ class EscrowInRegionsTest {
       throws Exception {
     try (TestRegion eu = new TestRegion(directory, "eu", 2);
         TestRegion us = new TestRegion(directory, "us", 2)) {
+      eu.building(node -> node.host(Pharmacy.SCRIPT).host(Pharmacy.ORDER));
+      us.building(node -> node.host(Pharmacy.SCRIPT).host(Pharmacy.ORDER));
       TestRegion.connect(eu, us);
       TestRegion.found(eu, us);
       eu.start(2).awaitBalanced();
@@ -47,6 +51,7 @@ class EscrowInRegionsTest {
       assertThat(done(eu.node(1).entities().run(batch, PATIENT)).of(take).state().sold())
           .isEqualTo(14);
 
+      sellsTheOnlyFill(eu, us, eu.idAt(2, "shop"));
       eu.stop(2);
       await("a take at the other region")
           .ignoreExceptions()
@@ -62,5 +67,17 @@ class EscrowInRegionsTest {
               Map.of("node:us", 5L)::equals);
       assertThat(run(eu.node(1), id, new EscrowCommand.WriteOff(5)).available()).isZero();
     }
+  }
+
+  /** Another worker hosts the shop's partition. */
+  private static void sellsTheOnlyFill(TestRegion eu, TestRegion us, String shop) {
+    done(Pharmacy.open(eu.node(1), shop, 1, 8));
+    done(eu.node(1).entities().run(Pharmacy.sale(shop, "o1", 6), PATIENT));
+    assertThatThrownBy(() -> done(us.node(1).entities().run(Pharmacy.sale(shop, "o2", 1), PATIENT)))
+        .hasMessageContaining("no fill is left");
+    await("the order")
+        .until(
+            () -> Pharmacy.read(us.node(1), Pharmacy.ORDER, shop + "/o1").packs(),
+            List.of(6)::equals);
   }
 }

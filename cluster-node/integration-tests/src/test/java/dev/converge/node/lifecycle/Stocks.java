@@ -12,7 +12,7 @@ import dev.converge.pekko.ReplicatedEntity;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A linearizable stock, whose last item all nodes try to sell at once. */
+/** A linearizable stock, whose last item all nodes try to sell at once, each in a batch. */
 record Stocks(ClockedCluster cluster) {
   static final String ENTITY = "stock/a";
   private static final String PATIENTLY = "?timeout=60s";
@@ -42,11 +42,12 @@ record Stocks(ClockedCluster cluster) {
 
   static NodeBuilder addTo(NodeBuilder node) {
     return node.serve(
-        new DerivedType<>(
-            EntityType.of("stock", Stock::new)
-                .withStates()
-                .withDeleteEventsOnSnapshot()
-                .linearizable()) {});
+            new DerivedType<>(
+                EntityType.of("stock", Stock::new)
+                    .withStates()
+                    .withDeleteEventsOnSnapshot()
+                    .linearizable()) {})
+        .serve(new DerivedType<>(EntityType.of("receipts", Stock::new).withStates()) {});
   }
 
   /** Writes an even number of events, and has every node load them. */
@@ -61,11 +62,11 @@ record Stocks(ClockedCluster cluster) {
   void race() {
     List<Integer> nodes = cluster.running();
     change(nodes.get(0), 1).expect(200);
+    long receipts = receipts(nodes.get(0));
     List<CompletableFuture<Response>> sales =
         nodes.stream()
             .map(node ->
-                CompletableFuture.supplyAsync(
-                    () -> change(node, -1), task -> new Thread(task).start()))
+                CompletableFuture.supplyAsync(() -> sell(node), task -> new Thread(task).start()))
             .toList();
     assertThat(sales.stream().map(CompletableFuture::join).filter(it -> it.status() != 200))
         .hasSize(nodes.size() - 1)
@@ -82,7 +83,22 @@ record Stocks(ClockedCluster cluster) {
           .isZero();
       assertThat(cluster.get(node, path + "/conflicts").expect(200).body().path("conflicts"))
           .isEmpty();
+      assertThat(receipts(node)).isEqualTo(receipts + 1);
     }
+  }
+
+  private long receipts(int node) {
+    String path = "/v1/entities/receipts/a" + PATIENTLY + "&read=linearizable";
+    return cluster.get(node, path).body().path("state").asLong();
+  }
+
+  private Response sell(int node) {
+    String batch =
+        """
+        {'commands':[{'type':'stock','id':'a','body':{'command':'change','amount':-1}},
+          {'type':'receipts','id':'a','body':{'command':'change','amount':1}}]}\
+        """;
+    return cluster.post(node, "/v1/batch" + PATIENTLY, ClockedCluster.json(batch), "");
   }
 
   private Response change(int node, long amount) {

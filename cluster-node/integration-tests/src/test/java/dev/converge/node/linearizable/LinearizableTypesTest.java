@@ -342,11 +342,14 @@ class LinearizableTypesTest {
   }
 
   @Test
-  void aBatchIsRefusedAndABulkRequestRunsEachCommand() {
+  void aBatchHasOneSuchCommandAndABulkRequestRunsEach() {
     Batch batch = new Batch();
     batch.add(TYPES.get("plain"), "batched", add("batched", 1));
+    assertThat(done(cluster.node(1).entities().run(batch, PATIENT)).answers().getFirst().isFinal())
+        .isTrue();
+    batch.add(TYPES.get("plain"), "batched-too", add("batched-too", 1));
     assertThatThrownBy(() -> done(cluster.node(1).entities().run(batch, PATIENT)))
-        .hasMessageContaining("is linearizable, so its commands cannot be part of a batch");
+        .hasMessageContaining("a batch can have one linearizable part");
 
     List<String> commands =
         IntStream.range(0, 40)

@@ -31,9 +31,10 @@ class ReactionSalesTest {
     return at.get(QUOTA, "ada")
         .thenCompose(quota -> {
           Batch batch = new Batch();
-          var sale = batch.add(Dispatch.LOAN, "sale", new Add(1));
+          batch.add(Dispatch.LOAN, "sale", new Add(1));
+          batch.add(QUOTA, "uses", new Add(1));
           batch.add(Escrow.TYPE, "tea", new EscrowCommand.Take(quota.value()));
-          return at.run("sell", batch, sale).thenRun(() -> quotas.add(quota.value()));
+          return at.run("sell", batch).thenRun(() -> quotas.add(quota.value()));
         })
         .thenRun(() -> assertThat(quotas).hasSizeGreaterThan(1));
   }
@@ -58,6 +59,7 @@ class ReactionSalesTest {
                   .available())
           .isEqualTo(18);
       assertThat(Dispatch.value(cluster.node(1), Dispatch.LOAN, "sale")).isEqualTo(1);
+      assertThat(Dispatch.value(cluster.node(1), QUOTA, "uses")).isEqualTo(1);
     }
   }
 }

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  *       this one, 2 bytes each</td></tr>
  *   <tr><td>11</td><td>the mark of an event that is {@linkplain #isCheckedAgainstTimers checked
  *       against timers}, 1 byte</td></tr>
+ *   <tr><td>12</td><td>the id of the pending batch in which the event has waited, in UTF-8</td></tr>
  * </table>
  *
  * <p>Immutable and thread-safe.

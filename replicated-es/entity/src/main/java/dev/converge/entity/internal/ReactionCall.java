@@ -142,8 +142,9 @@ public final class ReactionCall<S> implements ReactionContext<S> {
 
   @Override
   public <R> CompletionStage<R> run(String step, CommandBatch<R> batch) {
+    CommandBatch.Member<?, ?> deciding = decidingPart(batch);
     for (CommandBatch.Member<?, ?> part : batch.parts()) {
-      if (keyOf(part).equals(entity)) {
+      if (deciding == null ? keyOf(part).equals(entity) : part.equals(deciding)) {
         return run(step, batch, part);
       }
     }
@@ -161,6 +162,12 @@ public final class ReactionCall<S> implements ReactionContext<S> {
           "the batch of step '"
               + step
               + "' lacks the part for which it runs once; pass a result of its add method");
+    }
+    CommandBatch.Member<?, ?> deciding = decidingPart(batch);
+    if (deciding != null && !deciding.equals(onceFor)) {
+      throw new IllegalArgumentException(
+          ("the batch of step '" + step + "' can run once only for its linearizable part, ")
+              + (Keys.shown(keyOf(deciding)) + "; use at.run(step, batch)"));
     }
     Map<String, Object> members = new TreeMap<>();
     batch.parts().forEach(part -> members.put(keyOf(part), part.command()));
@@ -180,6 +187,16 @@ public final class ReactionCall<S> implements ReactionContext<S> {
               return batch.resultOf(answers);
             });
     return tracked(members.keySet(), result);
+  }
+
+  /** The other parts are written later, so a retry could not recognize the step by them. */
+  private static CommandBatch.@Nullable Member<?, ?> decidingPart(CommandBatch<?> batch) {
+    for (CommandBatch.Member<?, ?> part : batch.parts()) {
+      if (part.type().isLinearizable()) {
+        return part;
+      }
+    }
+    return null;
   }
 
   private static String keyOf(CommandBatch.Member<?, ?> part) {

@@ -1,6 +1,7 @@
 package dev.converge.replica.entity;
 
 import dev.converge.entity.internal.types.EventRecord;
+import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.replica.entity.command.BatchCommand;
 import dev.converge.replica.entity.command.BatchDecider;
@@ -19,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Each write keeps its own response and timeout. The first that fails ends the batch, and
  * releases the entities. Thread-safe.
  */
-final class BatchCoordinator {
-  /** The value of {@link #failedPart} while no part has failed before the decision. */
-  static final int NONE = -1;
+final class BatchCoordinator implements BatchRun {
+  /** Replaces the commands of all parts, once their entities are held. */
+  private final UnaryOperator<List<BatchCommand<?, ?>>> rewriting;
 
   private final EntityRuntime runtime;
   private final List<String> keys;
@@ -51,14 +53,20 @@ final class BatchCoordinator {
   private volatile boolean wasRejected;
 
   BatchCoordinator(EntityRuntime runtime, List<String> keys) {
+    this(runtime, keys, UnaryOperator.identity());
+  }
+
+  BatchCoordinator(
+      EntityRuntime runtime, List<String> keys, UnaryOperator<List<BatchCommand<?, ?>>> rewriting) {
+    this.rewriting = rewriting;
     this.runtime = runtime;
     this.keys = keys;
     this.order =
         IntStream.range(0, keys.size()).boxed().sorted(Comparator.comparing(keys::get)).toList();
   }
 
-  /** Accepts the write of one part. The batch starts with the last. */
-  void submit(int part, EntityMsg.Write write) {
+  @Override
+  public void submit(int part, EntityMsg.Write write) {
     boolean hasFailed;
     boolean isComplete;
     synchronized (this) {
@@ -74,8 +82,8 @@ final class BatchCoordinator {
     }
   }
 
-  /** Ends the batch because a part has failed, unless its events are already being stored. */
-  void abortIf(boolean hasFailed, int part) {
+  @Override
+  public void abortIf(boolean hasFailed, int part) {
     if (!hasFailed) {
       return;
     }
@@ -96,12 +104,12 @@ final class BatchCoordinator {
     others.values().forEach(hold -> hold.response().completeExceptionally(why));
   }
 
-  /** Returns the part because of which nothing was written, or {@link #NONE}. */
-  synchronized int failedPart() {
+  @Override
+  public synchronized int failedPart() {
     return failedPart;
   }
 
-  private static RuntimeException abandoned() {
+  static RuntimeException abandoned() {
     return new EntityUnavailableException("another part of the batch has failed", null);
   }
 
@@ -171,7 +179,7 @@ final class BatchCoordinator {
     for (int i = 0; i < all.size(); i++) {
       commands.add(all.get(i).command(hold(i).write()));
     }
-    BatchDecider decider = new BatchDecider(commands);
+    BatchDecider decider = new BatchDecider(rewriting.apply(commands));
     Runnable minting = runtime.clock().writing();
     List<CommandResult<?>> results;
     try {
@@ -207,6 +215,26 @@ final class BatchCoordinator {
     // The earlier execution may have arrived while the entities were being taken.
     hasAwaited = true;
     return runtime.dispatchProgress().await(runtime.log().held(), runtime.settings().askTimeout());
+  }
+
+  /** Ends the batch because nobody waits for it, unless its events are already being stored. */
+  void abandon() {
+    abortIf(true, 0);
+    if (failedPart() == 0) {
+      hold(0).response().completeExceptionally(abandoned());
+    }
+  }
+
+  /** Returns the responses of all parts, or fails with the cause of the part that has failed. */
+  CompletableFuture<List<EntityAnswer<Object>>> outcome(
+      List<CompletableFuture<EntityAnswer<Object>>> responses) {
+    return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
+        .handle((_, _) -> {
+          if (failedPart() != NONE) {
+            responses.get(failedPart()).join(); // throws the cause
+          }
+          return responses.stream().map(CompletableFuture::join).toList();
+        });
   }
 
   private void retryUnless(@Nullable Throwable error) {
@@ -268,7 +296,16 @@ final class BatchCoordinator {
 
   private void stored(List<HeldEntity<?, ?, ?>> all, @Nullable Throwable error) {
     if (!(error instanceof FencedException || error instanceof ErasedException)) {
-      all.forEach(entity -> entity.actor().accept(new EntityMsg.Stored(error)));
+      for (int i = 0; i < all.size(); i++) {
+        HeldEntity<?, ?, ?> entity = all.get(i);
+        if (error == null && entity.live().isSpoiled()) {
+          // Its part was only tried; see Staging.
+          entity.commit().respond();
+          entity.release();
+        } else {
+          entity.actor().accept(new EntityMsg.Stored(error));
+        }
+      }
       return;
     }
     // Nothing is stored. The next attempt has new times, or finds the entity that is erased.

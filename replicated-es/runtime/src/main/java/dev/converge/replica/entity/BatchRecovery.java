@@ -59,14 +59,12 @@ public final class BatchRecovery {
               .whenComplete((_, error) -> coordinator.abortIf(error != null, index))
               .toCompletableFuture());
     }
-    return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
-        .handle((_, _) -> {
-          if (coordinator.failedPart() != BatchCoordinator.NONE) {
-            responses.get(coordinator.failedPart()).join(); // throws the cause
-          }
+    return coordinator
+        .outcome(responses)
+        .thenApply(answers -> {
           Map<String, List<Dot>> written = new HashMap<>();
           for (int i = 0; i < parts.size(); i++) {
-            written.put(parts.get(i).key(), responses.get(i).join().written());
+            written.put(parts.get(i).key(), answers.get(i).written());
           }
           return written;
         });

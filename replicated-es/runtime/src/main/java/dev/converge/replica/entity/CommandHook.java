@@ -39,6 +39,17 @@ public interface CommandHook {
   /** Returns a test of whether a command would end in its first attempt, if it ran on a state. */
   Predicate<EntityAnswer<?>> runsAtOnce(Object command);
 
+  /**
+   * Returns the command that reserves what a prepared one would spend; null if that spends nothing.
+   *
+   * @param name unique
+   * @throws dev.converge.pekko.CommandRefusedException if it cannot wait for a linearizable part
+   */
+  @Nullable Object hold(Object prepared, String name);
+
+  /** Returns the prepared command that ends a {@link #hold}, with or without the held effect. */
+  Object settlement(String name, boolean isApplied);
+
   /** Signals that the runtime accepts work. */
   void start();
 

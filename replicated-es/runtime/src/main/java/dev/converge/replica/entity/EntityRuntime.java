@@ -17,6 +17,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.replica.clock.HybridClock;
 import dev.converge.replica.entity.command.EventRecovery;
+import dev.converge.replica.entity.command.PendingBatch;
 import dev.converge.replica.entity.command.WaitingLimit;
 import dev.converge.replica.entity.command.WriteProgress;
 import dev.converge.replica.entity.memory.FoldLimits;
@@ -127,6 +128,9 @@ public final class EntityRuntime implements EntityHost {
 
   private final @Nullable CommandHook commandHook;
 
+  /** Null if no type can decide a batch. */
+  private final @Nullable Settlements settlements;
+
   /**
    * Starts the runtime of a partition. The memory limits, including the one in {@code settings},
    * apply to all runtimes of {@code resources} together. Blocks shortly on the database.
@@ -144,6 +148,10 @@ public final class EntityRuntime implements EntityHost {
     this.budget = resources.budget();
     this.lifetimes = resources.lifetimes();
     this.types = new TreeMap<>(types);
+    this.settlements = types.containsKey(PendingBatch.TYPE.name()) ? new Settlements(this) : null;
+    if (settlements != null) {
+      this.types.put(PendingBatch.TYPE.name(), PendingBatch.TYPE.withFinalHook(settlements));
+    }
     this.settings = settings;
     this.shared = resources.open(system, partition);
     this.caches = resources.caches();
@@ -700,6 +708,10 @@ public final class EntityRuntime implements EntityHost {
   /** Returns null if no type has one. */
   public @Nullable CommandHook commandHook() {
     return commandHook;
+  }
+
+  @Nullable Settlements settlements() {
+    return settlements;
   }
 
   /** See {@link ConflictWatch#warning}. */

@@ -181,6 +181,18 @@ public final class LinearizableOptions {
     return known == null ? null : known.builtIn().get(type);
   }
 
+  /** Returns an active member that is known not to host a type; null if there is none. */
+  public @Nullable String memberWithout(String type) {
+    for (String member : others(replicas.activeSet())) {
+      Known known = members.get(member);
+      if (known != null && known.hosted() != null && !known.hosted().contains(type)) {
+        ask.accept(member); // the announcement of its restart may have been lost
+        return member;
+      }
+    }
+    return null;
+  }
+
   /** Returns whether the option of each active member is known, and asks the others. */
   public boolean areKnown(String type) {
     boolean areKnown = true;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.crdt.internal.Sha256;
 import dev.converge.engine.event.OriginId;
+import dev.converge.entity.internal.ReactionCall;
 import dev.converge.entity.internal.types.Keys;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a batch on the entities of one partition. Each part makes its call on a reference, as a
  * single command would, so sessions, preconditions, guards and write levels work as usual. The
- * references pass their commands to a {@link BatchCoordinator} instead of to the entities.
+ * references pass their commands to a {@link BatchRun} instead of to the entities.
  */
 public final class LocalBatch {
   private static final int MAX_SHOWN_KEY = 160;
@@ -75,13 +76,16 @@ public final class LocalBatch {
    */
   public record Outcome(List<EntityAnswer<?>> answers, @Nullable String late) {}
 
-  /** Returns the parts that run an application's commands with the same options. */
+  /**
+   * Returns the parts that run an application's commands with the same options. The request id of a
+   * reaction stays as it is, so that it is the same when a retry has other entities.
+   */
   public static List<Part<?, ?, ?>> partsOf(List<Batch.Part<?, ?>> commands, RunOptions given) {
     OriginId key = given.request();
     RunOptions options =
         new RunOptions(
-            key == null
-                ? null
+            key == null || ReactionCall.isOwn(key)
+                ? key
                 : requestId(key, commands.stream().map(it -> it.type().key(it.id())).toList()),
             given.seen(),
             given.level(),
@@ -159,8 +163,15 @@ public final class LocalBatch {
       PartitionId partition,
       List<Part<?, ?, ?>> parts,
       CommandHook.@Nullable Call call) {
-    BatchCoordinator coordinator =
-        new BatchCoordinator(runtime, parts.stream().map(Part::key).toList());
+    BatchRun coordinator;
+    try {
+      coordinator =
+          Objects.requireNonNullElseGet(
+              DecidedBatch.of(runtime, parts),
+              () -> new BatchCoordinator(runtime, parts.stream().map(Part::key).toList()));
+    } catch (BatchRefusedException e) {
+      return CompletableFuture.failedFuture(e);
+    }
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     List<CompletableFuture<? extends EntityAnswer<?>>> results = new ArrayList<>();
     for (Part<?, ?, ?> part : parts) {
@@ -185,11 +196,11 @@ public final class LocalBatch {
       PartitionId partition,
       Part<C, E, S> part,
       CommandHook.@Nullable Call call,
-      BatchCoordinator coordinator,
+      BatchRun coordinator,
       int index) {
     LocalRef<C, E, S> ref = new LocalRef<>(runtime, partition, part.type(), part.id()).within(call);
     return Failures.attempt(
-        () -> part.write().apply(ref.inBatch(write -> coordinator.submit(index, write))));
+        () -> part.write().apply(ref.inBatch(new BatchRun.Slot(coordinator, index))));
   }
 
   /** Returns why a part has failed. Only the coordinator knows what that means for the batch. */

@@ -413,10 +413,20 @@ public final class LocalRef<C, E, S>
     Erasure.checkReason(reason);
     Deadline deadline = new Deadline(options.limit());
     CompletionStage<Erasure> erased =
-        known().isPresent() ? CompletableFuture.completedFuture(known().get()) : erase(reason);
+        known().isPresent()
+            ? CompletableFuture.completedFuture(known().get())
+            : eraseWithCopies(reason);
     return isLocal(options.level())
         ? erased
         : erased.thenCompose(erasure -> awaitReplication(erasure, options.level(), deadline));
+  }
+
+  /** The copies go first, because only the entity's events name them. */
+  private CompletionStage<Erasure> eraseWithCopies(String reason) {
+    Settlements settlements = runtime.settlements();
+    return settlements == null
+        ? erase(reason)
+        : settlements.eraseCopiesOf(key).thenCompose(_ -> erase(reason));
   }
 
   private Optional<Erasure> known() {
@@ -742,7 +752,9 @@ public final class LocalRef<C, E, S>
       runtime.give(key, work);
     }
     if (work instanceof EntityMsg.Write write
-        && (type.isLinearizable() || write.request().isOrdered())) {
+        && (type.isLinearizable()
+            || write.request().isOrdered()
+            || (batch instanceof BatchRun.Slot slot && slot.batch() instanceof DecidedBatch))) {
       return (CompletionStage<B>) awaitTurn(response, deadline);
     }
     runtime.backlog().add(1);

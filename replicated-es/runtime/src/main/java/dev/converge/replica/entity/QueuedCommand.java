@@ -23,6 +23,7 @@ public final class QueuedCommand {
 
   private final Execution execution;
   private volatile @Nullable CompletableFuture<?> running;
+  private boolean isBatch;
 
   public QueuedCommand(
       CompletableFuture<?> caller,
@@ -35,6 +36,19 @@ public final class QueuedCommand {
       // An actor that stops cancels its command, and must not keep the entity.
       result.whenComplete((_, _) -> cancelRunning());
     }
+  }
+
+  /** Returns the deciding part of a batch, whose result also ends when nobody waits for it. */
+  static QueuedCommand ofBatch(
+      CompletableFuture<EntityAnswer<Object>> result, Execution execution) {
+    QueuedCommand command = new QueuedCommand(result, result, execution);
+    command.isBatch = true;
+    return command;
+  }
+
+  /** Returns whether it takes other entities first, so that a later command could pass it. */
+  public boolean isBatch() {
+    return isBatch;
   }
 
   /** Returns whether an actor runs it. The actor has no other command until this one has ended. */

@@ -111,6 +111,32 @@ public final class Escrows implements CommandHook {
   }
 
   @Override
+  public @Nullable Object hold(Object prepared, String name) {
+    if (!(prepared instanceof HolderCommand.AtNode at)) {
+      return null; // its entity refuses it
+    } else if (at.device() == null && at.command() instanceof EscrowCommand.Take take) {
+      return internal(new HolderCommand.Hold(name, take), knownMembers());
+    } else if (at.device() == null
+        ? HolderCommand.unitsOf(at.command()) > 0
+        : at.command() instanceof EscrowCommand.Acquire) {
+      throw new CommandRefusedException(
+          "a batch with a linearizable part can spend a node's units only with take; send this command on its own");
+    }
+    return null;
+  }
+
+  @Override
+  public Object settlement(String name, boolean isApplied) {
+    return internal(new HolderCommand.Settle(name, isApplied), ANY_MEMBERS);
+  }
+
+  private EscrowCommand internal(HolderCommand command, Members members) {
+    ReplicaId self = runtime.self();
+    return new HolderCommand.AtNode(
+        holder(self), self.name(), null, false, finalTime(), members, command);
+  }
+
+  @Override
   public void start() {
     requests.serve();
   }

@@ -12,7 +12,6 @@ import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.batch.Batch;
 import dev.converge.replica.Partitions;
 import dev.converge.replica.entity.LocalBatch;
-import dev.converge.replica.entity.hooks.StepBatches;
 import dev.converge.replica.threads.Backlog;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +50,7 @@ public interface EntityPlacement {
   /** Runs an application's batch, wherever its partition is. */
   default CompletionStage<LocalBatch.Outcome> run(
       List<Batch.Part<?, ?>> batch, RunOptions options) {
-    return runHere(StepBatches.partsOf(batch, options));
+    return runHere(LocalBatch.partsOf(batch, options));
   }
 
   default Optional<Partitions> partitions() {

@@ -142,10 +142,20 @@ final class Turn {
     lane.holdBehind = runtime.log().held().get(runtime.self());
     List<CompletableFuture<Run>> runs = new ArrayList<>(open.size());
     Attempt previous = null;
+    // Only the entity's queue keeps the order of commands, and a batch does not enter it at once.
+    CompletableFuture<?> before = null;
     for (QueuedCommand command : open) {
       Attempt attempt = new Attempt(command.caller, previous);
+      before = command.isBatch() && !runs.isEmpty() ? runs.getLast() : before;
+      CompletableFuture<CompletableFuture<EntityAnswer<Object>>> started =
+          before == null
+              ? CompletableFuture.completedFuture(command.run(attempt))
+              : before.thenApply(_ -> command.run(attempt));
       runs.add(
-          command.run(attempt).handle((answer, error) -> ran(command, attempt, answer, error)));
+          started
+              .thenCompose(it -> it)
+              .handle((answer, error) -> ran(command, attempt, answer, error)));
+      before = command.isBatch() ? runs.getLast() : started.isDone() ? null : started;
       previous = attempt;
     }
     CompletableFuture.allOf(runs.toArray(CompletableFuture[]::new))

@@ -44,7 +44,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -54,16 +53,15 @@ final class BatchRoute {
   private final EntityHost entities;
   private final HostedTypes types;
   private final RuleCheck rules;
-  private final EntityJson json;
+
   private final GuardedWrites guarded;
   private final EntityWrites writes;
 
-  BatchRoute(
-      EntityHost hosted, HostedTypes types, RuleCheck rules, EntityJson json, EntityWrites writes) {
+  BatchRoute(EntityHost hosted, HostedTypes types, RuleCheck rules, EntityWrites writes) {
     this.entities = hosted;
     this.types = types;
     this.rules = rules;
-    this.json = json;
+
     this.guarded = new GuardedWrites(hosted, rules);
     this.writes = writes;
   }
@@ -118,9 +116,9 @@ final class BatchRoute {
     }
 
     private CompletionStage<EntityAnswer<S>> run(EntityRef<C, E, S> ref, RunOptions options) {
-      Predicate<EntityAnswer<S>> holds =
-          now -> conditions.holdFor(json.answer(type, now), EntityWrites.exists(type, now));
-      return conditions.isEmpty() ? ref.run(command, options) : ref.runIf(holds, command, options);
+      return conditions.isEmpty()
+          ? ref.run(command, options)
+          : ref.runIf(writes.test(type, conditions), command, options);
     }
 
     @SuppressWarnings("unchecked") // the answer is that of this part

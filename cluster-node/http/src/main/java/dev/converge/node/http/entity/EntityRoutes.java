@@ -83,7 +83,7 @@ public final class EntityRoutes {
     // A merge of tokens must not depend on the partition of its target.
     HostedAt reader = call -> isMerge(call) ? HostedAt.HERE : host.partition(call);
     SplitBatch batches = new SplitBatch(forwarding);
-    new BatchRoute(hosted, types, rules, json, writes).addTo(router, forwarding.layout());
+    new BatchRoute(hosted, types, rules, writes).addTo(router, forwarding.layout());
     router
         .add(
             "POST",

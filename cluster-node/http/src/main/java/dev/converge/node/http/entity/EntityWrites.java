@@ -142,14 +142,7 @@ final class EntityWrites {
     }
     WriteLevel level = options.level();
     requireCheckable(type, level, false);
-    Predicate<EntityAnswer<S>> holds =
-        now -> {
-          ObjectNode entity = json.answer(type, now);
-          boolean exists = exists(type, now);
-          return type.type().isLinearizable()
-              ? conditions.holdForState(entity, exists)
-              : conditions.holdFor(entity, exists);
-        };
+    Predicate<EntityAnswer<S>> holds = test(type, conditions);
     return respond(
             call,
             type,
@@ -162,6 +155,17 @@ final class EntityWrites {
                     given -> ref.runIf(holds, command, given),
                     type.type().isLinearizable() ? with : with.withLevel(level)))
         .thenApply(it -> it.getHeader("ETag").isPresent() ? it : Preconditions.tagged(it));
+  }
+
+  /** Returns the test of a request's conditions. */
+  <S> Predicate<EntityAnswer<S>> test(HostedType<?, ?, S> type, Preconditions conditions) {
+    return now -> {
+      ObjectNode entity = json.answer(type, now);
+      boolean exists = exists(type, now);
+      return type.type().isLinearizable()
+          ? conditions.holdForState(entity, exists)
+          : conditions.holdFor(entity, exists);
+    };
   }
 
   /** Returns whether an entity exists for a precondition. */

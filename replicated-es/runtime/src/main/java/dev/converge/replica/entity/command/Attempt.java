@@ -18,7 +18,7 @@ public final class Attempt {
   private enum Stage {
     /** It has not reached its entity yet. */
     WAITING,
-    /** Its caller no longer waits, so it never runs. */
+    /** Its caller no longer waits, or its batch has failed, so it never runs. */
     SKIPPED,
     /** Another event came between it and its predecessor, so it waits for the next round. */
     DEFERRED,
@@ -82,6 +82,18 @@ public final class Attempt {
     // store.
     isRefused = !live.isSpoiled() || predecessor() == null;
     stage = isRefused ? stage : Stage.DEFERRED;
+  }
+
+  /**
+   * Records that the command's batch has failed, and stored nothing.
+   *
+   * @param isRefusal whether a part was refused, as opposed to unavailable
+   */
+  public void failedInBatch(boolean isRefusal) {
+    stage = stage == Stage.WAITING ? Stage.SKIPPED : stage;
+    isRefused = isRefusal && stage == Stage.RUN;
+    left = seen;
+    events = 0;
   }
 
   /** Records that the command's events need a fold of the journal, after which it begins again. */

@@ -59,7 +59,11 @@ public final class BatchDecider {
     List<CommandResult<?>> results = new ArrayList<>();
     try {
       for (current = 0; current < parts.size(); current++) {
-        results.add(create(parts.get(current), start));
+        BatchCommand<?, ?> part = parts.get(current);
+        results.add(create(part, start));
+        if (part.attempt != null) {
+          part.attempt.created(part.live, results.getLast().events().size());
+        }
       }
     } finally {
       for (int i = 0; results.size() < parts.size() && i < results.size(); i++) {

@@ -91,7 +91,7 @@ public final class CommandDecider<C, E, S> {
       EntityResponses.requireReadable(live);
     } else if (live.kind().type().isLinearizable()) {
       throw new CommandRefusedException(
-          "entity type '%s' is linearizable, so its commands cannot be part of a batch; send each on its own"
+          "the commands of entity type '%s' cannot be part of a batch; send each on its own"
               .formatted(live.kind().type().name()));
     }
   }

@@ -1,7 +1,5 @@
 package dev.converge.replica.entity.hooks;
 
-import dev.converge.engine.event.OriginId;
-import dev.converge.entity.internal.ReactionCall;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.RunOptions;
@@ -14,23 +12,9 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** The batches of reactions, whose request id stays the same when a retry has other entities. */
-public final class StepBatches {
+/** Runs the batches of reactions. */
+final class StepBatches {
   private StepBatches() {}
-
-  /** Works like {@link LocalBatch#partsOf}, but keeps the request id of a reaction as it is. */
-  public static List<LocalBatch.Part<?, ?, ?>> partsOf(
-      List<Batch.Part<?, ?>> commands, RunOptions options) {
-    OriginId request = options.request();
-    return request != null && ReactionCall.isOwn(request)
-        ? commands.stream().<LocalBatch.Part<?, ?, ?>>map(it -> running(it, options)).toList()
-        : LocalBatch.partsOf(commands, options);
-  }
-
-  private static <C, S> LocalBatch.Part<C, ?, S> running(
-      Batch.Part<C, S> part, RunOptions options) {
-    return new LocalBatch.Part<>(part.type(), part.id(), ref -> ref.run(part.command(), options));
-  }
 
   /** Runs a batch that has passed {@link LocalBatch#check}, and fails like {@link Entities#run}. */
   static CompletionStage<List<EntityAnswer<?>>> run(
@@ -40,7 +24,7 @@ public final class StepBatches {
     if (!shared.isInPartition(batch.parts().getFirst().id())) {
       return shared.router().run(batch, options).thenApply(Batch.Result::answers);
     }
-    return LocalBatch.run(own, shared.partition(), partsOf(batch.parts(), options))
+    return LocalBatch.run(own, shared.partition(), LocalBatch.partsOf(batch.parts(), options))
         .handle((outcome, error) -> {
           if (error != null) {
             throw new CompletionException(Entities.unwrapped(error));
