@@ -5,8 +5,8 @@ import 'core-js/es/array/find-last-index';
 import 'core-js/es/array/with';
 import 'core-js/es/object/has-own';
 import 'core-js/es/typed-array/at';
-import { gcm } from '@noble/ciphers/aes';
-import { sha256 } from '@noble/hashes/sha2';
+import { gcm } from '@noble/ciphers/aes.js';
+import { sha256 } from '@noble/hashes/sha2.js';
 import structuredClone from '@ungap/structured-clone';
 import { AbortController } from 'abort-controller/dist/abort-controller';
 // biome-ignore lint/style/useNodejsImportProtocol: this is the npm package

@@ -1,5 +1,5 @@
 // The parts of Node.js's modules that the vectors and the simulation import. `run.js` defines VECTORS.
-import { sha256 } from '@noble/hashes/sha2';
+import { sha256 } from '@noble/hashes/sha2.js';
 
 const tests = [];
 const microtasks = [];
