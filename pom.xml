@@ -488,7 +488,7 @@
           <!-- Modules that run on devices name this plugin: it refuses what Android 8 (API 26) lacks. -->
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>animal-sniffer-maven-plugin</artifactId>
-          <version>1.29.1</version>
+          <version>1.30.1</version>
           <configuration>
             <signature>
               <groupId>com.toasttab.android</groupId>
