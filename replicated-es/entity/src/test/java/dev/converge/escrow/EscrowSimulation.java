@@ -168,7 +168,7 @@ final class EscrowSimulation {
       request(node, command);
       request(pick(nodes), command);
     } else if (choice < 38) {
-      request(node, new Return(Math.max(1, node.state().sold())));
+      request(node, new Return(amount));
     } else if (choice < 43) {
       request(node, new WriteOff(amount));
     } else if (choice < 47) {
@@ -181,10 +181,29 @@ final class EscrowSimulation {
       String hold = "hold-" + ++requests;
       outcomes.put(hold, random.nextBoolean());
       run(node, named(new Hold(hold, new Take(amount)), false), null);
-    } else if (choice < 99) {
+    } else if (choice < 95) {
       settleHolds(node);
+    } else if (choice < 99) {
+      competeForADelivery(node);
     } else if (nodes.stream().noneMatch(it -> it.isSuspended() || !it.tail.isEmpty())) {
       restart(node);
+    }
+  }
+
+  /** Both sides of a suspension make themselves the home, accept one delivery, and sell out. */
+  private void competeForADelivery(SimulatedNode node) {
+    for (SimulatedNode other : where(it -> it.isSuspended() && !node.isSuspended())) {
+      Request delivery = named(new Add(40), true);
+      for (SimulatedNode site : List.of(node, other)) {
+        if (!site.holder.equals(site.state().home())) {
+          run(site, named(new SetHome(site.holder), false), null);
+        }
+        level(site);
+        finalizeAll();
+        run(site, delivery, null);
+      }
+      finalizeAll();
+      drain();
     }
   }
 

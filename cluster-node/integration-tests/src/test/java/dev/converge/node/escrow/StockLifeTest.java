@@ -252,4 +252,19 @@ class StockLifeTest {
     assertThat(shop.get(2, "/v1/entities/escrow/till/history").body().findValuesAsText("by"))
         .contains("till-1");
   }
+
+  @Test
+  void theApiDescriptionHasTheCommandsWithTheirOptionalFields() {
+    JsonNode commands = shop.get(1, "/v1/types/escrow").expect(200).body().path("commands");
+    Map.of("add", "home", "setHome", "home", "return", "sale")
+        .forEach((command, field) -> {
+          assertThat(commands.path(command).path("properties").has(field)).as(command).isTrue();
+          assertThat(commands.path(command).path("required"))
+              .map(JsonNode::asText)
+              .doesNotContain(field);
+        });
+    assertThat(commands.at("/transfer/required")).map(JsonNode::asText).contains("amount", "to");
+    assertThat(shop.get(1, "/v1/openapi.json").expect(200).body().toString())
+        .contains("\"writeOff\"", "\"setHome\"", "\"reopen\"", "\"writtenOff\"");
+  }
 }
