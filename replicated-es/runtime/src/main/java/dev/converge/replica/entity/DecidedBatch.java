@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -47,7 +46,9 @@ final class DecidedBatch implements BatchRun {
   /** The positions of the parts, the deciding one first. */
   private final List<Integer> order = new ArrayList<>();
 
-  private final OriginId unnamed = new OriginId("batch-" + UUID.randomUUID());
+  /** The request id of the parts that have none. Callers cannot send one with a tilde. */
+  private final OriginId unnamed;
+
   private final AtomicReferenceArray<EntityMsg.Run> writes;
   private final AtomicInteger missing;
   private final AtomicInteger failedPart = new AtomicInteger(NONE);
@@ -79,6 +80,7 @@ final class DecidedBatch implements BatchRun {
       int decider) {
     this.runtime = runtime;
     this.settlements = settlements;
+    this.unnamed = new OriginId("~" + newName() + "/batch");
     this.types = parts.stream().<EntityType<?, ?, ?>>map(LocalBatch.Part::type).toList();
     this.keys = parts.stream().map(LocalBatch.Part::key).toList();
     this.writes = new AtomicReferenceArray<>(parts.size());
@@ -161,6 +163,11 @@ final class DecidedBatch implements BatchRun {
     }
   }
 
+  /** Returns a name that nothing stored has, because a replica's later events have later times. */
+  private String newName() {
+    return runtime.clock().now() + "@" + runtime.self();
+  }
+
   private int decider() {
     return order.getFirst();
   }
@@ -195,7 +202,7 @@ final class DecidedBatch implements BatchRun {
   }
 
   private CompletableFuture<EntityAnswer<Object>> stage(Attempt attempt) {
-    String name = UUID.randomUUID().toString();
+    String name = newName();
     Staging next = new Staging(name, pendingId(), unnamed);
     staging = next;
     List<@Nullable Object> holds = new ArrayList<>();
