@@ -28,6 +28,20 @@ public record Entity(
     version = Map.copyOf(version);
   }
 
+  /**
+   * Returns the state as an instance of a class, such as the entity type's state record.
+   *
+   * @throws IllegalArgumentException if it does not fit the class; see {@link JsonMapping}
+   */
+  public <T> T state(Class<T> as) {
+    return state(as, JsonMapping.DEFAULT);
+  }
+
+  /** Works like {@link #state(Class)}, for a type with Jackson modules. */
+  public <T> T state(Class<T> as, JsonMapping mapping) {
+    return mapping.read("the state of '" + id + "'", state, as);
+  }
+
   /** Parses an entity from a subscription event. */
   static Entity of(JsonNode node) {
     return of(node, node.path("context").asText(""));

@@ -165,6 +165,18 @@ public final class EntityClient {
   }
 
   /**
+   * Returns the events of a page of the {@linkplain #history history}. A node limits the size of a
+   * page, so only an empty list marks the end.
+   *
+   * @param from the position of the first event; a negative one counts from the end
+   */
+  public CompletionStage<List<HistoryEntry>> events(String id, int from, int limit) {
+    return Later.map(
+        history(id, from, limit),
+        page -> page.path("events").valueStream().map(it -> new HistoryEntry(id, it)).toList());
+  }
+
+  /**
    * Permanently erases an entity and its history on all nodes. Later requests for the entity fail
    * with a {@link ProblemException} of status 410.
    *

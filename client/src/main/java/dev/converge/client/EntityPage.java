@@ -27,14 +27,18 @@ public final class EntityPage {
    */
   public record Item(String id, JsonNode state) {
     /**
-     * Maps the state with Jackson, for example to {@link DocumentClient.Document}, {@link
-     * CartClient.Cart} or a custom record. Unknown fields are ignored, and {@code java.time} dates,
-     * times and durations are parsed. Use a custom mapper for classes that need other modules.
+     * Returns the state as an instance of a class, such as {@link DocumentClient.Document}, {@link
+     * CartClient.Cart} or the entity type's state record.
      *
-     * @throws IllegalArgumentException if the state does not fit the class
+     * @throws IllegalArgumentException if it does not fit the class; see {@link JsonMapping}
      */
-    public <T> T state(Class<T> type) {
-      return TypedStates.map(id, state, type);
+    public <T> T state(Class<T> as) {
+      return state(as, JsonMapping.DEFAULT);
+    }
+
+    /** Works like {@link #state(Class)}, for a type with Jackson modules. */
+    public <T> T state(Class<T> as, JsonMapping mapping) {
+      return mapping.read("the state of '" + id + "'", state, as);
     }
   }
 

@@ -32,6 +32,21 @@ public final class FeedEntry {
     return Optional.ofNullable(json.get("state"));
   }
 
+  /**
+   * Returns the {@linkplain #state() state} as an instance of a class.
+   *
+   * @throws IllegalArgumentException if it does not fit the class; see {@link JsonMapping}
+   */
+  public <T> Optional<T> state(Class<T> as) {
+    return state(as, JsonMapping.DEFAULT);
+  }
+
+  /** Works like {@link #state(Class)}, for a type with Jackson modules. */
+  public <T> Optional<T> state(Class<T> as, JsonMapping mapping) {
+    return state()
+        .map(it -> mapping.read("the state of '" + json.path("id").asText() + "'", it, as));
+  }
+
   /** Returns the name of the event's all-or-nothing batch, if it is in one. */
   public Optional<String> batch() {
     return Optional.ofNullable(json.path("batch").textValue());

@@ -58,4 +58,34 @@ public record FeedEvent(
   public Optional<JsonNode> effect() {
     return hasEffect ? Optional.of(event) : Optional.empty();
   }
+
+  /**
+   * Returns the event as an instance of a class, such as the entity type's sealed event interface,
+   * if it has an effect on the entity's state.
+   *
+   * @throws IllegalArgumentException if it does not fit the class; see {@link JsonMapping}
+   */
+  public <T> Optional<T> effect(Class<T> as) {
+    return effect(as, JsonMapping.DEFAULT);
+  }
+
+  /** Works like {@link #effect(Class)}, for a type with Jackson modules. */
+  public <T> Optional<T> effect(Class<T> as, JsonMapping mapping) {
+    return effect().map(_ -> event(as, mapping));
+  }
+
+  /**
+   * Returns the event as an instance of a class, whether or not it has an effect. Erasures,
+   * unreadable entries and first states have no event.
+   *
+   * @throws IllegalArgumentException if it does not fit the class; see {@link JsonMapping}
+   */
+  public <T> T event(Class<T> as) {
+    return event(as, JsonMapping.DEFAULT);
+  }
+
+  /** Works like {@link #event(Class)}, for a type with Jackson modules. */
+  public <T> T event(Class<T> as, JsonMapping mapping) {
+    return mapping.read("event " + replica + "#" + sequence + " of '" + id + "'", event, as);
+  }
 }

@@ -22,6 +22,7 @@ final class Json {
   static final ObjectMapper MAPPER =
       JsonMapper.builder()
           .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+          .addModule(OptionalForms.module())
           .addModule(
               new SimpleModule()
                   .addSerializer(TemporalAccessor.class, ToStringSerializer.instance)

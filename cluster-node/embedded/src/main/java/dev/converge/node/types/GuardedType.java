@@ -70,6 +70,11 @@ public final class GuardedType<C, E, S> implements HostedType<C, E, S> {
   }
 
   @Override
+  public JsonNode commandJson(C command) {
+    return served.commandJson(command);
+  }
+
+  @Override
   public C madeAt(C command, long millis) {
     return parsed("setting the time of a command", () -> served.madeAt(command, millis));
   }

@@ -70,7 +70,7 @@ final class Commands {
     return "";
   }
 
-  private static RefusedException invalid(@Nullable String message) {
+  static RefusedException invalid(@Nullable String message) {
     String text = String.valueOf(message);
     return new RefusedException(
         RefusedException.INVALID_VALUE,

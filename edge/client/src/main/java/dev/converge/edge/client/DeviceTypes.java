@@ -3,11 +3,13 @@ package dev.converge.edge.client;
 import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.crypto.Sealing;
 import dev.converge.edge.client.internal.view.EngineView;
+import dev.converge.entity.internal.TypeCodecs.EntityClasses;
 import dev.converge.entity.internal.builtin.DocumentType;
 import dev.converge.entity.internal.builtin.ListType;
 import dev.converge.entity.internal.builtin.TextType;
 import dev.converge.entity.internal.builtin.ValueType;
 import dev.converge.node.entity.HostedType;
+import dev.converge.pekko.EntityType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +79,19 @@ final class DeviceTypes {
               + types.keySet());
     }
     return view;
+  }
+
+  /** Returns the JSON forms of a registered type. */
+  @SuppressWarnings("unchecked") // its entities are of the same classes
+  <C, E, S> HostedType<C, E, S> hosted(EntityType<C, E, S> type) {
+    HostedType<?, ?, ?> hosted = get(type.name()).type();
+    if (hosted.type() != type && !EntityClasses.of(hosted.type()).equals(EntityClasses.of(type))) {
+      throw new IllegalArgumentException(
+          "another entity type named '"
+              + type.name()
+              + "' is registered on this device; pass the one that EdgeConfig.type was given");
+    }
+    return (HostedType<C, E, S>) hosted;
   }
 
   WritePolicy policy(String type) {

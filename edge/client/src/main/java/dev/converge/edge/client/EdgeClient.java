@@ -27,6 +27,9 @@ import dev.converge.edge.protocol.WriteName;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.entity.internal.platform.DurableFiles;
 import dev.converge.entity.internal.platform.PrivateFiles;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.json.Fields;
+import dev.converge.pekko.EntityType;
 import java.io.File;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -238,6 +241,37 @@ public final class EdgeClient implements AutoCloseable {
   /** Opens an entity and subscribes the device to it. */
   public EdgeEntity entity(String type, String id) {
     return new EdgeEntity(this, subscriptions.wanted(type, id), types.handling(type));
+  }
+
+  /**
+   * Opens an entity of a {@linkplain EdgeConfig#type custom type}, whose commands and states are
+   * the type's own classes, and subscribes the device to it.
+   */
+  public <C, S> TypedEntity<C, S> entity(EntityType<C, ?, S> type, String id) {
+    HostedType<C, ?, S> hosted = types.hosted(type);
+    return new TypedEntity<>(
+        this, subscriptions.wanted(type.name(), id), types.handling(type.name()), hosted);
+  }
+
+  /**
+   * Returns the state in a view of a custom type, such as that of a query's row.
+   *
+   * @throws IllegalStateException if access to the entity is denied, or it was erased
+   */
+  public <S> S state(EntityType<?, ?, S> type, View view) {
+    if (view.value().isNull()) {
+      throw new IllegalStateException(
+          "this view of a '"
+              + type.name()
+              + "' has no state, because access is denied or the entity was erased; check"
+              + " EdgeEntity.error() first");
+    }
+    return types.hosted(type).parseState(view.value());
+  }
+
+  /** Returns the command of a queued write to an entity of a custom type. */
+  public <C> C command(EntityType<C, ?, ?> type, QueuedWrite write) {
+    return types.hosted(type).parseCommand(Fields.of("the command", write.command()));
   }
 
   /** Opens a document and subscribes the device to it. */

@@ -3,6 +3,7 @@ package dev.converge.node.entity;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
@@ -10,8 +11,11 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.cfg.CoercionAction;
 import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.exc.InvalidNullException;
 import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
@@ -22,9 +26,14 @@ import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.type.LogicalType;
+import com.fasterxml.jackson.databind.util.TokenBuffer;
 import dev.converge.entity.internal.TypeCodecs;
+import dev.converge.entity.internal.types.CodecSettings;
 import dev.converge.entity.internal.types.Language;
+import dev.converge.entity.internal.types.ReplyRefs;
 import dev.converge.entity.internal.types.TypeGraph;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
@@ -38,6 +47,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +83,7 @@ final class DerivedCommands<C> {
 
   private final String entityType;
   private final ObjectMapper mapper;
+  private final Supplier<ObjectMapper> writer;
   private final DerivedSchemas schemas;
   private final Map<String, Command> commands = new TreeMap<>();
 
@@ -83,6 +94,7 @@ final class DerivedCommands<C> {
     TypeGraph graph =
         TypeGraph.of(STRICT, root, use, TypeCodecs.settingsOf(owner))
             .requireReadable("The commands of '" + entityType + "'");
+    this.writer = CodecSettings.NONE.lazily(() -> writer(graph));
     ObjectMapper plain = graph.mapper();
     if (!graph.isPlain()) {
       plain = plain.copy();
@@ -103,6 +115,27 @@ final class DerivedCommands<C> {
     this.mapper = hasInternal ? without(plain, isInternal) : plain;
     this.schemas = new DerivedSchemas(mapper, graph.languages(), isInternal);
     all.forEach((name, type) -> add(name, type, root.isAbstract()));
+  }
+
+  /**
+   * Returns a mapper that omits what a node does not read: computed properties and reply targets.
+   */
+  private static ObjectMapper writer(TypeGraph graph) {
+    SimpleModule module = new SimpleModule("converge-without-replies");
+    module.setSerializerModifier(
+        new BeanSerializerModifier() {
+          @Override
+          public List<BeanPropertyWriter> changeProperties(
+              SerializationConfig config, BeanDescription bean, List<BeanPropertyWriter> all) {
+            all.removeIf(it -> ReplyRefs.isRef(it.getType().getRawClass()));
+            return all;
+          }
+        });
+    return graph
+        .stateMapper(false)
+        .copy()
+        .registerModule(module)
+        .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
   }
 
   private static ObjectMapper without(ObjectMapper mapper, Predicate<Class<?>> isInternal) {
@@ -191,6 +224,48 @@ final class DerivedCommands<C> {
           : new BadInputException("field '" + path + "' of " + what, path);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read an in-memory JSON tree", e);
+    }
+  }
+
+  /** Returns the request body that {@link #read} turns into {@code value}. */
+  ObjectNode write(C value) {
+    for (Map.Entry<String, Command> entry : commands.entrySet()) {
+      Command command = entry.getValue();
+      if (value.equals(command.constant())) {
+        return Json.object().put("command", entry.getKey());
+      } else if (command.constant() == null && command.type().hasRawClass(value.getClass())) {
+        ObjectNode body = Json.object().put("command", entry.getKey());
+        JsonNode all = fieldsOf(value, command.type());
+        for (Field field : command.fields()) {
+          if (all.hasNonNull(field.name())) {
+            body.set(field.name(), all.get(field.name()));
+          }
+        }
+        return body;
+      }
+    }
+    throw new IllegalArgumentException(
+        value.getClass().getName()
+            + " is not a command that clients can send to entity type '"
+            + entityType
+            + "'; use one of "
+            + String.join(", ", names()));
+  }
+
+  private JsonNode fieldsOf(C value, JavaType type) {
+    ObjectMapper writing = writer.get();
+    SerializerProvider provider = writing.getSerializerProviderInstance();
+    try (TokenBuffer tokens = new TokenBuffer(writing, false)) {
+      provider.findValueSerializer(type, null).serialize(value, tokens, provider);
+      return writing.readTree(tokens.asParser());
+    } catch (IOException e) {
+      throw new IllegalArgumentException(
+          type.toCanonical()
+              + " cannot be converted to JSON; give entity type '"
+              + entityType
+              + "' a Jackson module for its components with withModules. Cause: "
+              + e.getMessage(),
+          e);
     }
   }
 

@@ -15,6 +15,7 @@ import dev.converge.entity.internal.TypeCodecs;
 import dev.converge.entity.internal.TypeCodecs.EntityClasses;
 import dev.converge.entity.internal.codec.BoundSerializers;
 import dev.converge.entity.internal.codec.Cbor;
+import dev.converge.entity.internal.types.CodecSettings;
 import dev.converge.entity.internal.types.TypeGraph;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
@@ -53,7 +54,11 @@ public class DerivedType<C, E, S> implements HostedType<C, E, S> {
   private final Supplier<Forms<C>> forms;
   private final EntityClasses classes;
 
-  private record Forms<C>(DerivedCommands<C> commands, TypeGraph events, TypeGraph states) {}
+  private record Forms<C>(
+      DerivedCommands<C> commands,
+      TypeGraph events,
+      TypeGraph states,
+      Supplier<ObjectMapper> stateReader) {}
 
   /**
    * Derives the JSON representations of {@code type}.
@@ -74,10 +79,12 @@ public class DerivedType<C, E, S> implements HostedType<C, E, S> {
   private Forms<C> derive() {
     boolean ofActor = ActorClasses.of(type) != null;
     var unused = StorableTypes.check(type);
+    DerivedCommands<C> commands = new DerivedCommands<>(type, classes.commands(), ofActor);
+    TypeGraph events =
+        rendering(classes.events(), ofActor || type.events() instanceof Cbor, "events");
+    TypeGraph states = rendering(classes.states(), ofActor, "states");
     return new Forms<>(
-        new DerivedCommands<>(type, classes.commands(), ofActor),
-        rendering(classes.events(), ofActor || type.events() instanceof Cbor, "events"),
-        rendering(classes.states(), ofActor, "states"));
+        commands, events, states, CodecSettings.NONE.lazily(() -> states.stateMapper(true)));
   }
 
   /** Clients rely on the JSON of open types without "@type", where that could be served before. */
@@ -102,6 +109,11 @@ public class DerivedType<C, E, S> implements HostedType<C, E, S> {
   }
 
   @Override
+  public JsonNode commandJson(C command) {
+    return forms.get().commands().write(command);
+  }
+
+  @Override
   public List<String> commands() {
     return forms.get().commands().names();
   }
@@ -120,7 +132,8 @@ public class DerivedType<C, E, S> implements HostedType<C, E, S> {
   public S parseState(JsonNode state) {
     String cause = "it is null";
     try {
-      S parsed = states().readerFor(forms.get().states().root()).readValue(state);
+      S parsed =
+          forms.get().stateReader().get().readerFor(forms.get().states().root()).readValue(state);
       if (parsed != null) {
         return parsed;
       }

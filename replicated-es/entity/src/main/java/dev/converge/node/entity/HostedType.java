@@ -65,6 +65,19 @@ public interface HostedType<C, E, S> {
   }
 
   /**
+   * Returns a command as the request body that {@link #parseCommand} reads. Only devices that write
+   * the type's own classes need this.
+   *
+   * @throws IllegalArgumentException if the command has no such form
+   */
+  default JsonNode commandJson(C command) {
+    throw new IllegalArgumentException(
+        "entity type '"
+            + type().name()
+            + "' cannot convert its commands to JSON; write JSON, or implement HostedType.commandJson");
+  }
+
+  /**
    * Returns the command with the time at which a device's user issued it, for types whose rules
    * depend on that time.
    *
@@ -92,7 +105,8 @@ public interface HostedType<C, E, S> {
 
   /**
    * Parses a state in the format that {@link #state} returns. Only a type that {@linkplain
-   * dev.converge.pekko.ReplicatedEntity#onRestore restores exports} needs this.
+   * dev.converge.pekko.ReplicatedEntity#onRestore restores exports}, or whose states a device reads
+   * as objects, needs this.
    *
    * @throws BadInputException if the input is not a valid state of this type
    */

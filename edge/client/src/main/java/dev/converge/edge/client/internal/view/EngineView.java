@@ -85,6 +85,11 @@ public final class EngineView<C, E, S> {
     return type.type().factory().apply("x").schemaVersion();
   }
 
+  /** Returns the type that the device was given. */
+  public HostedType<C, E, S> type() {
+    return type;
+  }
+
   /** Returns whether this is a document type. */
   public boolean isDocument() {
     return type instanceof DocumentType;
