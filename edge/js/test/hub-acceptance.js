@@ -10,7 +10,7 @@ import { WebSocket } from 'ws';
 import { EdgeClient } from '../client/index.js';
 import { MemoryStore } from '../client/memory.js';
 import { tabs } from '../client/tab.js';
-import { atNode, eventually, NODE } from './node.js';
+import { atNode, eventually, NODE, post } from './node.js';
 import { startProxy } from './proxy.js';
 import { randomOf } from './random.js';
 import { increment, openTerminal, spawnHub, startHub } from './site.js';
@@ -23,6 +23,23 @@ const settings = { debounce: 0, firstBackoff: 20, longestBackoff: 300 };
 /** @param {Json} client */
 const isSettled = (client) =>
   client.queue().every((/** @type {Json} */ it) => it.status === 'refused' || (it.status === 'safe' && it.isIn));
+
+test("the history has the time at which a hub stored a terminal's write", async (t) => {
+  const id = randomUUID();
+  const site = await startHub(openSqlite(), { gateways: [NODE], settings, paused: true });
+  const till = await openTerminal(site.origin);
+  t.after(() => Promise.all([till.close(), site.close()]));
+  const before = Date.now();
+  await till.entity('profile', id).write(increment('n'));
+  const stored = Date.now();
+  await setTimeout(3000);
+  site.client.resume();
+  const history = async () => (await post(`/v1/entities/profile/${id}/history`)).events;
+  await eventually(async () => (await history()).length, 1);
+  const made = Date.parse((await history())[0].deviceTime);
+  // The correction of the clock is exact only to half a round trip.
+  assert.ok(made > before - 1400 && made < stored + 1400, `${made} is not near ${before} to ${stored}`);
+});
 
 test('terminals work together without the uplink, and the cluster gets their writes when it returns', async (t) => {
   const id = randomUUID();

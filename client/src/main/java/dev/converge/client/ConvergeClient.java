@@ -61,7 +61,19 @@ public final class ConvergeClient implements AutoCloseable {
 
   /** Returns a client with a new session that shares this client's nodes and connections. */
   public ConvergeClient newSession() {
-    return new ConvergeClient(transport, new Session());
+    return new ConvergeClient(transport, session.fresh());
+  }
+
+  /**
+   * Returns a client with a {@linkplain #newSession new session}, whose commands name a user.
+   * Histories and the feed show that user beside this client's credential, which needs the role
+   * {@code operate} or an entry in {@code converge.security.on-behalf-of}; otherwise commands fail
+   * with the status 403.
+   *
+   * @param user 1 to 64 bytes of UTF-8
+   */
+  public ConvergeClient onBehalfOf(String user) {
+    return new ConvergeClient(transport, new Session(user));
   }
 
   /**
@@ -129,7 +141,7 @@ public final class ConvergeClient implements AutoCloseable {
     JsonNode body = batch.body();
     return Later.map(
         transport
-            .request("POST", "/v1/batch", write.query())
+            .request("POST", "/v1/batch", session.naming(write.query()))
             .level(write.level())
             .forEntity(body.at("/commands/0/id").asText())
             .body(body)
@@ -256,7 +268,10 @@ public final class ConvergeClient implements AutoCloseable {
   private CompletionStage<Entity> choose(JsonNode conflict, JsonNode choice) {
     return Later.map(
         transport
-            .request("POST", "/v1/conflicts/" + Transport.id(conflict.path("id").asText()), "")
+            .request(
+                "POST",
+                "/v1/conflicts/" + Transport.id(conflict.path("id").asText()),
+                session.naming(""))
             .body(Json.MAPPER.createObjectNode().set("choose", choice))
             .session(session)
             .context(conflict.path("context").asText())

@@ -65,7 +65,7 @@ public final class EntityClient {
 
   private Request request(String id, Command command, Write write) {
     return transport
-        .request("POST", path(id), write.query())
+        .request("POST", path(id), session.naming(write.query()))
         .forEntity(id)
         .level(write.level())
         .endingFirst()
@@ -84,7 +84,10 @@ public final class EntityClient {
   public CompletionStage<Entity> runAsOf(Entity seen, Command command, Write write) {
     return seen(
         transport
-            .request("POST", path(seen.id()), Request.joined("seen=context", write.query()))
+            .request(
+                "POST",
+                path(seen.id()),
+                session.naming(Request.joined("seen=context", write.query())))
             .forEntity(seen.id())
             .level(write.level())
             .body(command.body())
@@ -119,7 +122,7 @@ public final class EntityClient {
     }
     return Later.map(
         transport
-            .request("POST", path(), write.query())
+            .request("POST", path(), session.naming(write.query()))
             .forEntity(all.path(0).path("id").asText())
             .level(write.level())
             .body(body)

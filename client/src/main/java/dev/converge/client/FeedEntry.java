@@ -1,6 +1,7 @@
 package dev.converge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Instant;
 import java.util.Optional;
 
 /** An entry of the feed with its state: an event, or one of the first states. */
@@ -50,6 +51,19 @@ public final class FeedEntry {
   /** Returns the name of the event's all-or-nothing batch, if it is in one. */
   public Optional<String> batch() {
     return Optional.ofNullable(json.path("batch").textValue());
+  }
+
+  /**
+   * Returns the user for whom the caller wrote, if it {@linkplain ConvergeClient#onBehalfOf named
+   * one}.
+   */
+  public Optional<String> onBehalfOf() {
+    return Optional.ofNullable(json.path("onBehalfOf").textValue());
+  }
+
+  /** Returns when a device made the write. It is the device's claim, and no node verifies it. */
+  public Optional<Instant> deviceTime() {
+    return Optional.ofNullable(json.path("deviceTime").textValue()).map(Instant::parse);
   }
 
   /** Returns the entry as the node sent it. */

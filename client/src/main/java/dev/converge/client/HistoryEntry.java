@@ -56,6 +56,19 @@ public final class HistoryEntry {
     return json.path("final").asBoolean();
   }
 
+  /**
+   * Returns the user for whom the caller wrote, if it {@linkplain ConvergeClient#onBehalfOf named
+   * one}.
+   */
+  public Optional<String> onBehalfOf() {
+    return Optional.ofNullable(json.path("onBehalfOf").textValue());
+  }
+
+  /** Returns when a device made the write. It is the device's claim, and no node verifies it. */
+  public Optional<Instant> deviceTime() {
+    return Optional.ofNullable(json.path("deviceTime").textValue()).map(Instant::parse);
+  }
+
   /** Returns the entry as the node sent it. Callers must not modify it. */
   public JsonNode json() {
     return json;

@@ -7,6 +7,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The history that one user has observed, as opaque tokens issued by nodes. A node merges the
@@ -24,6 +25,27 @@ final class Session {
 
   private final Set<String> tokens = new TreeSet<>();
   private CompletableFuture<?> merging = CompletableFuture.completedFuture(null);
+
+  /** The user whom its commands name. */
+  private final @Nullable String user;
+
+  Session() {
+    this(null);
+  }
+
+  Session(@Nullable String user) {
+    this.user = user;
+  }
+
+  /** Returns an empty session of the same user. */
+  Session fresh() {
+    return new Session(user);
+  }
+
+  /** Adds the user to the query of a command. */
+  String naming(String query) {
+    return user == null ? query : Request.joined(query, "onBehalfOf=" + Transport.segment(user));
+  }
 
   /** Returns the tokens to send, which are all of them if {@link #isSaidAtOnce}. */
   synchronized List<String> tokens() {

@@ -1,5 +1,7 @@
 package dev.converge.pekko;
 
+import dev.converge.crdt.internal.InternalApi;
+import dev.converge.engine.event.Attribution;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import java.time.Duration;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param notAfter the latest timestamp that the command's events may have, in milliseconds since
  *     1970; null for no deadline
  * @param author the caller's name, which is recorded in the events; null for none
+ * @param attribution for Converge's own modules
  */
 public record RunOptions(
     @Nullable OriginId request,
@@ -36,7 +39,8 @@ public record RunOptions(
     @Nullable Long commandHash,
     List<OriginId> own,
     @Nullable Long notAfter,
-    @Nullable String author) {
+    @Nullable String author,
+    @InternalApi Attribution attribution) {
   /**
    * The defaults: no request id, no causal context, the {@linkplain WriteLevel.Default default
    * write level} and the configured timeout.
@@ -80,6 +84,19 @@ public record RunOptions(
     this(request, seen, level, limit, commandHash, own, notAfter, null);
   }
 
+  /** Creates options with all that an application can set. */
+  public RunOptions(
+      @Nullable OriginId request,
+      @Nullable SessionToken seen,
+      WriteLevel level,
+      @Nullable Duration limit,
+      @Nullable Long commandHash,
+      List<OriginId> own,
+      @Nullable Long notAfter,
+      @Nullable String author) {
+    this(request, seen, level, limit, commandHash, own, notAfter, author, Attribution.NONE);
+  }
+
   /**
    * Validates the options.
    *
@@ -87,6 +104,7 @@ public record RunOptions(
    *     single event of a multi-event request, or the author is longer than {@value
    *     EventFields#MAX_AUTHOR} bytes
    */
+  @InternalApi
   public RunOptions {
     Objects.requireNonNull(level, "level");
     own = List.copyOf(own);
@@ -104,7 +122,7 @@ public record RunOptions(
 
   /** Returns a copy with a request id, which makes the command idempotent. */
   public RunOptions withRequest(OriginId name) {
-    return new RunOptions(name, seen, level, limit, null, own, notAfter, author);
+    return new RunOptions(name, seen, level, limit, null, own, notAfter, author, attribution);
   }
 
   /**
@@ -116,7 +134,7 @@ public record RunOptions(
    */
   public RunOptions withRequest(OriginId name, byte[] command) {
     return new RunOptions(
-        name, seen, level, limit, EventFields.hashOf(command), own, notAfter, author);
+        name, seen, level, limit, EventFields.hashOf(command), own, notAfter, author, attribution);
   }
 
   /** Returns a copy with the client's causal context. */
@@ -130,7 +148,8 @@ public record RunOptions(
    * command fails with an {@link EarlierRequestMissingException}.
    */
   public RunOptions withSeen(SessionToken token, List<OriginId> requests) {
-    return new RunOptions(request, token, level, limit, commandHash, requests, notAfter, author);
+    return new RunOptions(
+        request, token, level, limit, commandHash, requests, notAfter, author, attribution);
   }
 
   /**
@@ -141,17 +160,20 @@ public record RunOptions(
    * @param millis milliseconds since 1970, by the cluster's clock
    */
   public RunOptions notAfter(long millis) {
-    return new RunOptions(request, seen, level, limit, commandHash, own, millis, author);
+    return new RunOptions(
+        request, seen, level, limit, commandHash, own, millis, author, attribution);
   }
 
   /** Returns a copy with another write level. */
   public RunOptions withLevel(WriteLevel wanted) {
-    return new RunOptions(request, seen, wanted, limit, commandHash, own, notAfter, author);
+    return new RunOptions(
+        request, seen, wanted, limit, commandHash, own, notAfter, author, attribution);
   }
 
   /** Returns a copy with another timeout. */
   public RunOptions withLimit(Duration longest) {
-    return new RunOptions(request, seen, level, longest, commandHash, own, notAfter, author);
+    return new RunOptions(
+        request, seen, level, longest, commandHash, own, notAfter, author, attribution);
   }
 
   /**
@@ -162,6 +184,13 @@ public record RunOptions(
    * @throws IllegalArgumentException if the name is empty or too long
    */
   public RunOptions by(@Nullable String name) {
-    return new RunOptions(request, seen, level, limit, commandHash, own, notAfter, name);
+    return new RunOptions(
+        request, seen, level, limit, commandHash, own, notAfter, name, attribution);
+  }
+
+  /** Returns a copy with what the caller claims. Such options cannot be sent to another worker. */
+  @InternalApi
+  public RunOptions attributed(Attribution claims) {
+    return new RunOptions(request, seen, level, limit, commandHash, own, notAfter, author, claims);
   }
 }

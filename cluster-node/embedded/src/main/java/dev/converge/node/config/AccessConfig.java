@@ -3,6 +3,7 @@ package dev.converge.node.config;
 import dev.converge.node.config.internal.Section;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A node's authentication and authorization settings. Immutable.
@@ -11,18 +12,34 @@ import java.util.Optional;
  * @param jwt the identity provider whose JSON Web Tokens are accepted; empty to accept none
  * @param withoutToken the permissions of callers without a token
  * @param audit which requests are written to the audit log
+ * @param onBehalfOf the callers that may name the user for whom they write, besides operators
  */
 public record AccessConfig(
     Optional<Path> tokensFile,
     Optional<JwtConfig> jwt,
     WithoutToken withoutToken,
-    AuditLevel audit) {
+    AuditLevel audit,
+    Set<String> onBehalfOf) {
   /** The defaults of {@code reference-converge.conf}. */
   public static final AccessConfig DEFAULT = new AccessConfig(Optional.empty(), WithoutToken.NONE);
 
   /** Makes every caller an operator. A node accepts this only if its HTTP API is on loopback. */
   public static final AccessConfig ANONYMOUS_OPERATORS =
       new AccessConfig(Optional.empty(), WithoutToken.OPERATE);
+
+  /** Copies the names. */
+  public AccessConfig {
+    onBehalfOf = Set.copyOf(onBehalfOf);
+  }
+
+  /** Creates settings with which only operators write on behalf of users. */
+  public AccessConfig(
+      Optional<Path> tokensFile,
+      Optional<JwtConfig> jwt,
+      WithoutToken withoutToken,
+      AuditLevel audit) {
+    this(tokensFile, jwt, withoutToken, audit, Set.of());
+  }
 
   /** Creates settings without JWT authentication, and with the default audit level. */
   public AccessConfig(Optional<Path> tokensFile, WithoutToken withoutToken) {
@@ -69,6 +86,9 @@ public record AccessConfig(
             : Optional.empty(),
         jwt,
         security.choice("without-token", WithoutToken.values()),
-        security.choice("audit", AuditLevel.values()));
+        security.choice("audit", AuditLevel.values()),
+        Set.copyOf(
+            security.texts(
+                "on-behalf-of", name -> !name.isEmpty(), "must be a list of callers' names")));
   }
 }

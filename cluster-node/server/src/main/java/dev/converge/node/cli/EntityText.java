@@ -78,7 +78,8 @@ final class EntityText {
     if (entry.hasNonNull("duplicateOf")) {
       cells.add("duplicate of " + dot(entry.path("duplicateOf")));
     }
-    for (String field : List.of("replacement", "reason", "by", "state")) {
+    for (String field :
+        List.of("replacement", "reason", "by", "onBehalfOf", "deviceTime", "state")) {
       if (entry.hasNonNull(field)) {
         cells.add(field + "=" + TerminalText.json(entry.path(field)));
       }

@@ -41,6 +41,10 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>11</td><td>the mark of an event that is {@linkplain #isCheckedAgainstTimers checked
  *       against timers}, 1 byte</td></tr>
  *   <tr><td>12</td><td>the id of the pending batch in which the event has waited, in UTF-8</td></tr>
+ *   <tr><td>13</td><td>the {@linkplain ReplicatedEvent#deviceTime time} at which a device made the
+ *       write, 8 bytes</td></tr>
+ *   <tr><td>14</td><td>the name of the {@linkplain ReplicatedEvent#onBehalfOf user} for whom the
+ *       caller wrote, in UTF-8</td></tr>
  * </table>
  *
  * <p>Immutable and thread-safe.
@@ -64,6 +68,8 @@ public final class EventFields {
   private static final int PLACE_IN_COMMAND = 10;
 
   private static final int TIMER_CHECK = 11;
+  private static final int DEVICE_TIME = 13;
+  private static final int ON_BEHALF_OF = 14;
   private static final int EXECUTION = 8;
   private static final byte CONDITIONAL = 1;
   private static final byte VOID = 2;
@@ -141,6 +147,7 @@ public final class EventFields {
         || !hasLength(sorted.get(RULES), 1)
         || !hasLength(sorted.get(COMMAND), Long.BYTES)
         || !hasLength(sorted.get(ORIGINAL_TIME), Long.BYTES)
+        || !hasLength(sorted.get(DEVICE_TIME), Long.BYTES)
         || !hasLength(sorted.get(REVISION), Integer.BYTES)
         || !hasLength(sorted.get(SETTINGS), 1)
         || !hasLength(sorted.get(EXECUTION), 1)
@@ -220,6 +227,28 @@ public final class EventFields {
    */
   public EventFields by(String name) {
     return with(AUTHOR, checkAuthor(name).getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Returns a copy with what the caller claims about its command. */
+  @InternalApi
+  public EventFields attributed(Attribution claims) {
+    Long time = claims.deviceTime();
+    String user = claims.onBehalfOf();
+    EventFields timed =
+        time == null
+            ? this
+            : with(DEVICE_TIME, ByteBuffer.allocate(Long.BYTES).putLong(time).array());
+    return user == null ? timed : timed.with(ON_BEHALF_OF, user.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Returns what the caller claimed about its command. */
+  @InternalApi
+  public Attribution attribution() {
+    byte[] time = values.get(DEVICE_TIME);
+    byte[] user = values.get(ON_BEHALF_OF);
+    return new Attribution(
+        time == null ? null : ByteBuffer.wrap(time).getLong(),
+        user == null ? null : new String(user, StandardCharsets.UTF_8));
   }
 
   /** Returns a copy that marks an event as recovered, with the time when it was first written. */

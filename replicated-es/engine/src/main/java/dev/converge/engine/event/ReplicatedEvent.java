@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -141,6 +142,21 @@ public record ReplicatedEvent<E>(
   /** Returns the caller's name at the time of the command; null if unknown. */
   public @Nullable String by() {
     return fields.author();
+  }
+
+  /** Returns the user for whom the {@linkplain #by caller} wrote; null if it named none. */
+  public @Nullable String onBehalfOf() {
+    return fields.attribution().onBehalfOf();
+  }
+
+  /**
+   * Returns when a device made the write, which may be long before {@link #time}. It is the
+   * device's claim, and no node verifies it. Null for other writes, and if the device could not
+   * tell.
+   */
+  public @Nullable Instant deviceTime() {
+    Long millis = fields.attribution().deviceTime();
+    return millis == null ? null : Instant.ofEpochMilli(millis);
   }
 
   /**

@@ -93,7 +93,8 @@ public final class LocalBatch {
             given.commandHash(),
             given.own(),
             given.notAfter(),
-            given.author());
+            given.author(),
+            given.attribution());
     return commands.stream().<Part<?, ?, ?>>map(it -> running(it, options)).toList();
   }
 

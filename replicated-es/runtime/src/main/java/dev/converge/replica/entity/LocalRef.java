@@ -383,18 +383,20 @@ public final class LocalRef<C, E, S>
                 && seen == null
                 && options.notAfter() == null
                 && options.author() == null
+                && options.attribution().isEmpty()
                 && span == null
             ? CommandRequest.PLAIN
             : new CommandRequest(
-                options.request(),
-                seen,
-                options.commandHash(),
-                options.own(),
-                options.notAfter(),
-                options.author(),
-                span,
-                null,
-                runtime.parts().replicas().ownFloor());
+                    options.request(),
+                    seen,
+                    options.commandHash(),
+                    options.own(),
+                    options.notAfter(),
+                    options.author(),
+                    span,
+                    null,
+                    runtime.parts().replicas().ownFloor())
+                .attributed(options.attribution());
     CompletableFuture<EntityAnswer<Object>> response = new CompletableFuture<>();
     if (guards == null) {
       return give(message.apply(request, response), response, deadline);

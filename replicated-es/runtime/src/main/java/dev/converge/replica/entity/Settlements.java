@@ -189,15 +189,16 @@ final class Settlements implements FinalHook<PendingBatch.Change> {
     CommandRequest request =
         isApplied
             ? new CommandRequest(
-                name,
-                null,
-                fields.commandHash(),
-                List.of(),
-                null,
-                fields.author(),
-                null,
-                null,
-                VersionVector.empty())
+                    name,
+                    null,
+                    fields.commandHash(),
+                    List.of(),
+                    null,
+                    fields.author(),
+                    null,
+                    null,
+                    VersionVector.empty())
+                .attributed(fields.attribution())
             : CommandRequest.PLAIN;
     CommandHook hook = Objects.requireNonNull(runtime.commandHook());
     return run(hook.settlement(hold, isApplied), request, receiver);

@@ -306,6 +306,10 @@ public record Wire<T>(BiConsumer<BinaryWriter, T> writer, Function<BinaryReader,
   }
 
   private static void writeOptions(BinaryWriter out, RunOptions options) {
+    if (!options.attribution().isEmpty()) {
+      throw new IllegalArgumentException(
+          "a command's attribution is not sent between workers; add it at the partition's host");
+    }
     ORIGIN.writeNullable(out, options.request());
     TOKEN.writeNullable(out, options.seen());
     WRITE_LEVEL.write(out, options.level());

@@ -8,9 +8,11 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.event.Attribution;
 import dev.converge.engine.event.EventFields;
 import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.entity.internal.types.WireException;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +61,19 @@ class EventRecordCodecTest {
                 + "86666e6f64652d310502666e6f64652d32000783666e6f64652d33000943010203"
                 + "8207480000000003e80002");
     assertThat(EventRecordCodec.decode(bytes).event("").originalTime()).isEqualTo(original);
+  }
+
+  @Test
+  void a_device_s_time_and_a_named_user_keep_their_bytes() {
+    byte[] bytes =
+        EventRecordCodec.encode(with(EventFields.NONE.attributed(new Attribution(1_000L, "ada"))));
+    assertThat(HexFormat.of().formatHex(bytes))
+        .endsWith("43010203" + "840d4800000000000003e80e43616461");
+    assertThat(EventRecordCodec.decode(bytes).event("").deviceTime())
+        .isEqualTo(Instant.ofEpochSecond(1));
+    assertThat(EventRecordCodec.decode(bytes).event("").onBehalfOf()).isEqualTo("ada");
+    assertThat(Erased.of(EventRecordCodec.decode(bytes)).fields().attribution())
+        .isEqualTo(Attribution.NONE);
   }
 
   @Test

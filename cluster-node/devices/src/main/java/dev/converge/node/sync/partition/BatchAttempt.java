@@ -95,7 +95,7 @@ final class BatchAttempt {
     Step(HostedType<C, E, S> type, WriteItem item, RunOptions options) {
       this.type = type;
       this.item = item;
-      this.options = options;
+      this.options = DeviceCommands.timed(options, item);
     }
 
     LocalBatch.Part<C, E, S> part() {

@@ -117,7 +117,7 @@ public final class EntityCommands implements Commands {
       long finalTo = partition.completeTo();
       isNew.set(false);
       return write
-          .apply(entity, options)
+          .apply(entity, DeviceCommands.timed(options, item))
           .thenCompose(response ->
               user == null || isNew.get()
                   ? completedFuture(response)

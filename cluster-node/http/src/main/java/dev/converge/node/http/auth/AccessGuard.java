@@ -71,6 +71,7 @@ public final class AccessGuard {
   private final RequestRates rates;
   private final BrowserSessions sessions;
   private final PublicLinks links;
+  private final NamedUsers namedUsers;
 
   /**
    * Creates a guard.
@@ -92,7 +93,8 @@ public final class AccessGuard {
         withoutToken,
         rates,
         sessions,
-        PublicLinkSettings.OFF);
+        PublicLinkSettings.OFF,
+        Set.of());
   }
 
   private AccessGuard(
@@ -103,7 +105,9 @@ public final class AccessGuard {
       Optional<Role> withoutToken,
       RequestRates rates,
       BrowserSessions sessions,
-      PublicLinkSettings links) {
+      PublicLinkSettings links,
+      Set<String> onBehalfOf) {
+    this.namedUsers = new NamedUsers(onBehalfOf);
     this.links = new PublicLinks(links, System::nanoTime);
     this.callers = callers;
     this.devices = devices;
@@ -132,7 +136,8 @@ public final class AccessGuard {
         withoutToken(config),
         new RequestRates(node.httpAccess().rates()),
         new BrowserSessions(node.http().port()),
-        node.rules().links());
+        node.rules().links(),
+        config.onBehalfOf());
   }
 
   /** Returns the role of callers without credentials; empty if they may do nothing. */
@@ -193,6 +198,10 @@ public final class AccessGuard {
           rates.count(request, who);
           return who;
         });
+  }
+
+  public NamedUsers namedUsers() {
+    return namedUsers;
   }
 
   /** Returns the types that public links can show. Without any, a node has no such routes. */

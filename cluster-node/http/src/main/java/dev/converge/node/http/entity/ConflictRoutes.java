@@ -16,6 +16,7 @@ import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.UnderReplicatedWrite;
+import dev.converge.node.http.auth.NamedUsers;
 import dev.converge.node.http.auth.ScopeCheck;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.rules.RuleCheck;
@@ -196,7 +197,7 @@ public final class ConflictRoutes {
   }
 
   private CompletionStage<HttpResponse> decide(Call call) {
-    call.onlyQuery("write", "timeout", UnderReplicatedWrite.PARAMETER);
+    call.onlyQuery("write", "timeout", UnderReplicatedWrite.PARAMETER, NamedUsers.PARAMETER);
     boolean unused = UnderReplicatedWrite.isAccepted(call);
     ConflictId id = id(call);
     ScopeCheck.entity(call.who(), id.type(), id.entity());

@@ -138,6 +138,12 @@ public final class EntityJson {
     if (by != null) {
       node.put("by", by);
     }
+    if (event.onBehalfOf() != null) {
+      node.put("onBehalfOf", event.onBehalfOf());
+    }
+    if (event.deviceTime() != null) {
+      node.put("deviceTime", event.deviceTime().toString());
+    }
     String batch = BatchMark.nameOf(event);
     if (batch != null) {
       node.put("batch", batch);

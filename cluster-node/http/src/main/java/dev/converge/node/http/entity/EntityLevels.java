@@ -1,6 +1,7 @@
 package dev.converge.node.http.entity;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.engine.event.Attribution;
 import dev.converge.engine.event.OriginId;
 import dev.converge.node.config.EntitiesConfig.Levels;
 import dev.converge.node.history.Author;
@@ -9,6 +10,7 @@ import dev.converge.node.http.ClientContext;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ReadParameter;
 import dev.converge.node.http.Responses;
+import dev.converge.node.http.auth.NamedUsers;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityType;
@@ -43,14 +45,15 @@ final class EntityLevels {
                 isOfType
                     ? new WriteLevel.Default()
                     : writeLevel(call.query("write", defaults.write())))
-            .by(Author.of(call.who()));
+            .by(Author.of(call.who()))
+            .attributed(new Attribution(null, call.query().get(NamedUsers.PARAMETER)));
     Optional<Duration> limit = call.duration("timeout");
     return limit.isPresent() ? options.withLimit(limit.get()) : options;
   }
 
   /**
-   * Adds the client's idempotency key, if any, so that a different command under that key is
-   * refused. Commands are compared in canonical form. The key belongs to the options' author, if
+   * Adds the client's idempotency key, if any, so that a different command or user under that key
+   * is refused. Commands are compared in canonical form. The key belongs to the options' author, if
    * they have one.
    *
    * @param command as the client sent it
@@ -59,8 +62,10 @@ final class EntityLevels {
       EntityType<?, ?, ?> type, RunOptions options, Optional<OriginId> key, JsonNode command) {
     key.ifPresent(name -> requireUnreserved(type, name));
     String author = options.author();
+    String user = options.attribution().onBehalfOf();
+    JsonNode content = user == null ? command : Json.array().add(user).add(command);
     return key.map(it -> author != null ? ofCaller(it, author) : it)
-        .map(name -> options.withRequest(name, Json.canonical(command)))
+        .map(name -> options.withRequest(name, Json.canonical(content)))
         .orElse(options);
   }
 

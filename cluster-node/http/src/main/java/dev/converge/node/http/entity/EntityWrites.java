@@ -21,6 +21,7 @@ import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.UnderReplicatedWrite;
 import dev.converge.node.http.WriteOutcomes;
+import dev.converge.node.http.auth.NamedUsers;
 import dev.converge.node.http.auth.ScopeCheck;
 import dev.converge.node.http.entity.GuardedWrites.Result;
 import dev.converge.node.http.message.HttpResponse;
@@ -124,7 +125,8 @@ final class EntityWrites {
 
   /** Rejects query parameters that a write does not support. */
   static void checkQuery(Call call) {
-    call.onlyQuery("write", "timeout", "seen", UnderReplicatedWrite.PARAMETER);
+    call.onlyQuery(
+        "write", "timeout", "seen", UnderReplicatedWrite.PARAMETER, NamedUsers.PARAMETER);
     boolean unused = UnderReplicatedWrite.isAccepted(call);
   }
 

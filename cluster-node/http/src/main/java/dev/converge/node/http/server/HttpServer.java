@@ -211,6 +211,7 @@ public final class HttpServer {
     try {
       share = ticket.identify(match.route(), RequestRates.caller(request, who));
       query = query(request);
+      access.namedUsers().check(who, query);
       checkContentType(request);
       run.check(request);
       ticket.admit(request, match.path(), query);

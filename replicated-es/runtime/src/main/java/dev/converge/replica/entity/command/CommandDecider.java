@@ -280,6 +280,7 @@ public final class CommandDecider<C, E, S> {
               command == null ? configured.settings() : configured.settings(command));
     }
     fields = request.attempt() != null ? fields.linearizable() : fields;
+    fields = fields.attributed(request.attribution());
     return request.author() == null ? fields : fields.by(request.author());
   }
 }

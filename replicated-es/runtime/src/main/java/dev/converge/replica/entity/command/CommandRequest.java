@@ -1,6 +1,7 @@
 package dev.converge.replica.entity.command;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.event.Attribution;
 import dev.converge.engine.event.OriginId;
 import dev.converge.pekko.CommandUser;
 import dev.converge.pekko.EntityAnswer;
@@ -26,7 +27,8 @@ public record CommandRequest(
     @Nullable Predicate<EntityAnswer<?>> condition,
     VersionVector floor,
     @Nullable CommandGuard<?> guard,
-    @Nullable Attempt attempt) {
+    @Nullable Attempt attempt,
+    Attribution attribution) {
   public static final CommandRequest PLAIN = new CommandRequest(null, null, null);
 
   public CommandRequest(
@@ -39,7 +41,19 @@ public record CommandRequest(
       @Nullable Span span,
       @Nullable Predicate<EntityAnswer<?>> condition,
       VersionVector floor) {
-    this(name, seen, commandHash, own, notAfter, author, span, condition, floor, null, null);
+    this(
+        name,
+        seen,
+        commandHash,
+        own,
+        notAfter,
+        author,
+        span,
+        condition,
+        floor,
+        null,
+        null,
+        Attribution.NONE);
   }
 
   public CommandRequest(
@@ -62,18 +76,69 @@ public record CommandRequest(
 
   public CommandRequest onlyIf(Predicate<EntityAnswer<?>> test) {
     return new CommandRequest(
-        name, seen, commandHash, own, notAfter, author, span, test, floor, guard, attempt);
+        name,
+        seen,
+        commandHash,
+        own,
+        notAfter,
+        author,
+        span,
+        test,
+        floor,
+        guard,
+        attempt,
+        attribution);
+  }
+
+  public CommandRequest attributed(Attribution claims) {
+    return claims.isEmpty()
+        ? this
+        : new CommandRequest(
+            name,
+            seen,
+            commandHash,
+            own,
+            notAfter,
+            author,
+            span,
+            condition,
+            floor,
+            guard,
+            attempt,
+            claims);
   }
 
   public CommandRequest guardedBy(CommandGuard<?> by) {
     return new CommandRequest(
-        name, seen, commandHash, own, notAfter, author, span, condition, floor, by, attempt);
+        name,
+        seen,
+        commandHash,
+        own,
+        notAfter,
+        author,
+        span,
+        condition,
+        floor,
+        by,
+        attempt,
+        attribution);
   }
 
   /** Returns a linearizable request, which sees all events whatever its author had seen. */
   public CommandRequest as(Attempt next) {
     return new CommandRequest(
-        name, null, commandHash, List.of(), notAfter, author, span, condition, floor, guard, next);
+        name,
+        null,
+        commandHash,
+        List.of(),
+        notAfter,
+        author,
+        span,
+        condition,
+        floor,
+        guard,
+        next,
+        attribution);
   }
 
   /** Returns false if the author wrote without reading the entity first. */

@@ -82,6 +82,7 @@ public record IssuedKey(OriginId name, Dot first, int count, HybridTimestamp tim
         given.commandHash(),
         given.own(),
         given.notAfter(),
-        author);
+        author,
+        given.attribution());
   }
 }
