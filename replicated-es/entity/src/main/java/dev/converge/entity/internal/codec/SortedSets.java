@@ -2,11 +2,15 @@ package dev.converge.entity.internal.codec;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.BeanProperty;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import com.fasterxml.jackson.databind.ser.ContextualSerializer;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import com.fasterxml.jackson.databind.ser.std.StdSerializer;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
@@ -23,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
 
 /** Sorts sets as they are written, because their iteration order differs between JVMs. */
 final class SortedSets extends BeanSerializerModifier {
@@ -42,9 +47,10 @@ final class SortedSets extends BeanSerializerModifier {
       BeanDescription description,
       JsonSerializer<?> serializer) {
     Class<?> raw = valueType.getRawClass();
-    return Set.class.isAssignableFrom(raw) && !SortedSet.class.isAssignableFrom(raw)
-        ? new SetSerializer()
-        : serializer;
+    if (SortedSet.class.isAssignableFrom(raw)) {
+      return new AsDeclared(serializer);
+    }
+    return Set.class.isAssignableFrom(raw) ? new SetSerializer() : serializer;
   }
 
   @Override
@@ -69,6 +75,41 @@ final class SortedSets extends BeanSerializerModifier {
     return serializer instanceof BeanSerializerBase && Libraries.isValue(type)
         ? ToStringSerializer.instance
         : serializer;
+  }
+
+  /**
+   * Writes a sorted set that is declared as a {@code Set} like the one that a snapshot restores.
+   */
+  private static final class AsDeclared extends StdSerializer<Object>
+      implements ContextualSerializer {
+    private static final long serialVersionUID = 1L;
+    private final transient JsonSerializer<?> sorted;
+
+    AsDeclared(JsonSerializer<?> sorted) {
+      super(Object.class);
+      this.sorted = sorted;
+    }
+
+    @Override
+    public JsonSerializer<?> createContextual(
+        SerializerProvider provider, @Nullable BeanProperty property) throws JsonMappingException {
+      return property != null && isPlainSet(property.getType())
+          ? new SetSerializer()
+          : provider.handlePrimaryContextualization(sorted, property);
+    }
+
+    private static boolean isPlainSet(@Nullable JavaType type) {
+      return type != null
+          && !type.isTypeOrSubTypeOf(SortedSet.class)
+          && (type.hasRawClass(Set.class) || isPlainSet(type.getContentType()));
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // Jackson has chosen it for this class
+    public void serialize(Object set, JsonGenerator out, SerializerProvider provider)
+        throws IOException {
+      ((JsonSerializer<Object>) createContextual(provider, null)).serialize(set, out, provider);
+    }
   }
 
   /** Writes the elements in the order of their bytes. */
