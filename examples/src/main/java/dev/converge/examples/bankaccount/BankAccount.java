@@ -33,7 +33,12 @@ public final class BankAccount implements ExampleMain {
   @Override
   public Integer call() {
     say("Starting three nodes in this JVM.");
-    try (var cluster = ClusterTestKit.start(3, Account.AVAILABLE, Account.LINEARIZABLE)) {
+    // After some seconds, the majority would otherwise suspend node-3 and continue without it.
+    try (var cluster =
+        ClusterTestKit.builder(3)
+            .settings("converge.replicas.suspend-after = off")
+            .configure(node -> node.host(Account.AVAILABLE).host(Account.LINEARIZABLE))
+            .start()) {
       say("With concurrentWriters(), every node decides by itself:");
       long available = play(cluster, Account.AVAILABLE, LIMIT);
       say("   It stayed writable, and gave up its invariant.");
