@@ -20,7 +20,9 @@ import dev.converge.escrow.EscrowCommand.ReturnSale;
 import dev.converge.escrow.EscrowCommand.SetHome;
 import dev.converge.escrow.EscrowCommand.Take;
 import dev.converge.escrow.EscrowCommand.Transfer;
+import dev.converge.escrow.EscrowCommand.TransferSale;
 import dev.converge.escrow.EscrowCommand.WriteOff;
+import dev.converge.escrow.EscrowCommand.WriteOffSale;
 import dev.converge.pekko.Effect;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -33,12 +35,14 @@ final class Decisions {
 
   private static final int MAX_NAME = 512;
 
+  private final String id;
   private final Distribution own;
   private final EscrowState state;
   private final AtNode at;
   private final String node;
 
-  Decisions(Distribution own, AtNode at) {
+  Decisions(String id, Distribution own, AtNode at) {
+    this.id = id;
     this.own = own;
     this.state = own.state();
     this.at = at;
@@ -69,7 +73,7 @@ final class Decisions {
     } else if (command instanceof WriteOff it) {
       return spend(new EscrowEvent.WrittenOff(node, it.amount()));
     } else if (command instanceof Transfer it) {
-      return sell(new EscrowEvent.Transferred(node, it.amount(), name("to", it.to())));
+      return sell(new EscrowEvent.Transferred(node, it.amount(), destination(it.to())));
     } else if (command instanceof Close) {
       // Also if it is closed, because another node may be reopening it.
       return persist(new EscrowEvent.Closed(node));
@@ -79,7 +83,9 @@ final class Decisions {
     } else if (command instanceof Reclaim it) {
       return persistIfAny(
           state.isReclaimable(it.holder()) ? new EscrowEvent.Reclaimed(it.holder(), node) : null);
-    } else if (isReturn(command)) {
+    } else if (isReturn(command)
+        || command instanceof WriteOffSale
+        || command instanceof TransferSale) {
       return takeBack(command, node);
     }
     return Effect.refuse(
@@ -97,6 +103,9 @@ final class Decisions {
       return sell(new EscrowEvent.Acquired(device, it.amount(), node));
     } else if (command instanceof Release it) {
       return persist(new EscrowEvent.Released(device, valid(it.amount()), node));
+    }
+    if (command instanceof WriteOffSale) {
+      return Effect.refuse("a device can write off only its share; write off a sale at a node");
     }
     return isReturn(command) ? takeBack(command, device) : notForDevices();
   }
@@ -196,23 +205,49 @@ final class Decisions {
 
   /** Whether a return counts depends on the order of events, so its units are provisional. */
   private Effect<EscrowEvent> takeBack(EscrowCommand command, String by) {
+    if (command instanceof WriteOffSale it) {
+      return ifSold(
+          it.amount(),
+          it.sale(),
+          new EscrowEvent.Unsold(by, it.amount(), name("sale", it.sale()), null));
+    } else if (command instanceof TransferSale it) {
+      return ifSold(
+          it.amount(),
+          it.sale(),
+          new EscrowEvent.Unsold(by, it.amount(), name("sale", it.sale()), destination(it.to())));
+    }
     String sale = command instanceof ReturnSale it ? name("sale", it.sale()) : null;
-    long amount =
-        valid(command instanceof ReturnSale it ? it.amount() : ((Return) command).amount());
+    long amount = command instanceof ReturnSale it ? it.amount() : ((Return) command).amount();
+    return ifSold(
+        amount,
+        sale,
+        sale == null && hasOutdatedMember()
+            ? new EscrowEvent.Returned(by, amount, at.isKeyed() && Escrow.isNode(by))
+            : new EscrowEvent.Returned(node, amount, true, by, sale));
+  }
+
+  private String destination(String to) {
+    if (name("to", to).equals(id) || Escrow.isHolder(to)) {
+      throw new IllegalArgumentException(
+          "'to' must be the id of another escrow, but is '"
+              + to
+              + "'; to move units to a node, use setHome");
+    }
+    return to;
+  }
+
+  private Effect<EscrowEvent> ifSold(long amount, @Nullable String sale, EscrowEvent event) {
     if (sale != null && state.bookkeeping().returns().contains(Ledger.hashOf(sale))) {
       return refuse(
           Escrow.ALREADY_RETURNED,
           "the sale '" + sale + "' has been returned; give a further part of it another name");
-    } else if (amount > state.sold()) {
+    } else if (valid(amount) > state.sold()) {
       return Effect.refuse(
           Escrow.NOT_SOLD,
           ("cannot return " + amount + " units, because this node knows of " + state.sold())
               + " that are sold; use add for new stock");
     }
-    return persist(
-        sale == null && hasOutdatedMember()
-            ? new EscrowEvent.Returned(by, amount, at.isKeyed() && Escrow.isNode(by))
-            : new EscrowEvent.Returned(node, amount, true, by, sale));
+    return persist(event);
   }
 
   /** An extended state shows that some node has found all members upgraded. */

@@ -55,14 +55,18 @@ public final class Escrow extends ReplicatedEntity<EscrowCommand, EscrowEvent, E
   /** The type, for {@code Entities.get} and batches. */
   public static final EntityType<EscrowCommand, EscrowEvent, EscrowState> TYPE =
       new EntityType<EscrowCommand, EscrowEvent, EscrowState>(
-              "escrow", new EscrowEvents(), id -> new Escrow())
+              "escrow", new EscrowEvents(), Escrow::new)
           .withStates(new EscrowStates())
           .withDeleteEventsOnSnapshot();
 
   private static final String NODE = "node:";
   private static final Pattern HOLDER = Pattern.compile("(node|device):[A-Za-z0-9._-]{1,64}");
 
-  private Escrow() {}
+  private final String id;
+
+  private Escrow(String id) {
+    this.id = id;
+  }
 
   /** Returns the name of a node or a region as a holder. */
   public static String node(String name) {
@@ -111,7 +115,7 @@ public final class Escrow extends ReplicatedEntity<EscrowCommand, EscrowEvent, E
     }
     Distribution own =
         Distribution.of(state, here.version(), at.node(), at.replica(), at.finalTime());
-    return new Decisions(own, at).decide();
+    return new Decisions(id, own, at).decide();
   }
 
   @Override

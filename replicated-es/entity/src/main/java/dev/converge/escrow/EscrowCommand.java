@@ -64,6 +64,18 @@ public sealed interface EscrowCommand {
    */
   record Transfer(long amount, String to) implements EscrowCommand {}
 
+  /**
+   * Counts sold units as written off instead, such as a lent tool that is lost. It is refused, and
+   * counts once, like a {@link ReturnSale}, with which it shares its names.
+   */
+  record WriteOffSale(long amount, String sale) implements EscrowCommand {}
+
+  /**
+   * Counts sold units as transferred instead, because they were returned at another site. Add them
+   * to its escrow in the same batch. Otherwise it works like {@link WriteOffSale}.
+   */
+  record TransferSale(long amount, String sale, String to) implements EscrowCommand {}
+
   /** Stops the sales of each holder as soon as it has received the event. */
   record Close() implements EscrowCommand {}
 

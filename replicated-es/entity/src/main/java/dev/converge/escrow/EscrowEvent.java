@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "event")
 @JsonSubTypes({
+  @JsonSubTypes.Type(value = EscrowEvent.Unsold.class, name = "unsold"),
   @JsonSubTypes.Type(value = EscrowEvent.Added.class, name = "added"),
   @JsonSubTypes.Type(value = EscrowEvent.Taken.class, name = "taken"),
   @JsonSubTypes.Type(value = EscrowEvent.Returned.class, name = "returned"),
@@ -99,6 +100,17 @@ public sealed interface EscrowEvent {
       @JsonProperty("holder") String holder,
       @JsonProperty("amount") long amount,
       @JsonProperty("to") String to)
+      implements EscrowEvent {}
+
+  /**
+   * Sold units count as written off, or as transferred if {@code to} is not null. Like a return,
+   * the event has no effect if fewer are sold, or if its sale was returned before.
+   */
+  record Unsold(
+      @JsonProperty("holder") String holder,
+      @JsonProperty("amount") long amount,
+      @JsonProperty("sale") String sale,
+      @JsonProperty("to") @Nullable String to)
       implements EscrowEvent {}
 
   /** A node has closed the escrow. */

@@ -115,6 +115,8 @@ final class Ledger {
     } else if (event instanceof EscrowEvent.Transferred it) {
       transferred += it.amount();
       remove(holder, it.amount());
+    } else if (event instanceof EscrowEvent.Unsold it) {
+      unsell(it);
     } else if (event instanceof EscrowEvent.Closed) {
       closures++;
       isClosed = true;
@@ -175,6 +177,14 @@ final class Ledger {
       credit(event.holder(), event.amount(), by == null || Escrow.isNode(by) ? null : by);
     } else {
       change(event.holder(), event.amount());
+    }
+  }
+
+  private void unsell(EscrowEvent.Unsold event) {
+    if (event.amount() <= sold && isFirstReturn(event.sale())) {
+      sold -= event.amount();
+      writtenOff += event.to() == null ? event.amount() : 0;
+      transferred += event.to() == null ? 0 : event.amount();
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.converge.escrow;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.entity.internal.escrow.HolderCommand.Distribute;
 import dev.converge.entity.internal.escrow.HolderCommand.Hold;
@@ -271,5 +272,32 @@ class EscrowRulesTest {
             {"added":30,"sold":5,"writtenOff":2,"transferred":3,"available":20,"oversold":0,\
             "closed":true,"home":"node:node-2","shares":{"node:node-1":20}}\
             """);
+  }
+
+  @Test
+  void aSaleEndsOnceAsAReturnAWriteOffOrATransfer() {
+    accept(one, new EscrowCommand.Add(6), new Take(5));
+    sync();
+    accept(
+        one,
+        new EscrowCommand.WriteOffSale(1, "broken"),
+        new EscrowCommand.TransferSale(2, "moved", "other"));
+    accept(
+        two,
+        new EscrowCommand.ReturnSale(1, "broken"),
+        new EscrowCommand.TransferSale(2, "moved", "other"));
+
+    assertThat(sync())
+        .extracting(
+            EscrowState::sold,
+            EscrowState::writtenOff,
+            EscrowState::transferred,
+            EscrowState::available)
+        .containsExactly(2L, 1L, 2L, 1L);
+    assertThat(run(three, new EscrowCommand.WriteOffSale(1, "moved")))
+        .isEqualTo(Escrow.ALREADY_RETURNED);
+    assertThat(run(three, new EscrowCommand.WriteOffSale(3, "more"))).isEqualTo(Escrow.NOT_SOLD);
+    assertThatThrownBy(() -> run(one, new EscrowCommand.Transfer(1, two.holder)))
+        .hasMessageContaining("the id of another escrow");
   }
 }

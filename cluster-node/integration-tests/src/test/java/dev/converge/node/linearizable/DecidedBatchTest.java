@@ -359,4 +359,30 @@ class DecidedBatchTest {
                   .hasMessageContaining("erased"));
     }
   }
+
+  @Test
+  void aSaleIsReturnedAtAnotherShopOrWrittenOffInABatchThatGivesItsQuotaBack() {
+    open("lent", 2, 30);
+    done(run(1, sale("lent", "o1", 2), PATIENT));
+    String back =
+        """
+        {'commands':[{'type':'script','id':'lent/rx','body':{'command':'issue','fills':1}},
+          {'type':'escrow','id':'lent/pills','body':{'command':%s,'amount':1,'sale':'%s'}}%s]}\
+        """;
+    String add =
+        ",{'type':'escrow','id':'lent/other','body':{'command':'add','amount':1,'home':'node:node-2'}}";
+    http(1, "/v1/batch", back.formatted("'transfer','to':'lent/pills'", "a", "")).expect(422);
+    http(1, "/v1/batch", back.formatted("'transfer','to':'lent/other'", "a", add)).expect(200);
+    http(1, "/v1/batch", back.formatted("'writeOff'", "b", "")).expect(200);
+
+    assertThat(stock(cluster.node(1), "lent"))
+        .extracting(
+            EscrowState::sold,
+            EscrowState::writtenOff,
+            EscrowState::transferred,
+            EscrowState::available)
+        .containsExactly(0L, 1L, 1L, 28L);
+    assertThat(read(cluster.node(1), Escrow.TYPE, "lent/other").share("node:node-2")).isEqualTo(1);
+    assertThat(read(cluster.node(1), SCRIPT, "lent/rx").left()).isEqualTo(3);
+  }
 }

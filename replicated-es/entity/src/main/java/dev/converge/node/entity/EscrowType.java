@@ -41,8 +41,21 @@ public final class EscrowType implements HostedType<EscrowCommand, EscrowEvent, 
             ? new EscrowCommand.Return(amount)
             : new EscrowCommand.ReturnSale(amount, sale);
       }
-      case "writeOff" -> new EscrowCommand.WriteOff(amount(fields));
-      case "transfer" -> new EscrowCommand.Transfer(amount(fields), fields.nonEmptyText("to"));
+      case "writeOff" -> {
+        long amount = amount(fields);
+        String sale = optional(fields, "sale");
+        yield sale == null
+            ? new EscrowCommand.WriteOff(amount)
+            : new EscrowCommand.WriteOffSale(amount, sale);
+      }
+      case "transfer" -> {
+        long amount = amount(fields);
+        String to = fields.nonEmptyText("to");
+        String sale = optional(fields, "sale");
+        yield sale == null
+            ? new EscrowCommand.Transfer(amount, to)
+            : new EscrowCommand.TransferSale(amount, sale, to);
+      }
       case "setHome" -> new EscrowCommand.SetHome(optional(fields, "home"));
       case "close" -> new EscrowCommand.Close();
       case "reopen" -> new EscrowCommand.Reopen();
@@ -126,6 +139,9 @@ public final class EscrowType implements HostedType<EscrowCommand, EscrowEvent, 
       return event("writtenOff", it, it.amount());
     } else if (event instanceof EscrowEvent.Transferred it) {
       return event("transferred", it, it.amount()).put("to", it.to());
+    } else if (event instanceof EscrowEvent.Unsold it) {
+      String name = it.to() == null ? "writtenOff" : "transferred";
+      return with(event(name, it, it.amount()), "to", it.to()).put("sale", it.sale());
     } else if (event instanceof EscrowEvent.Held it) {
       return event("held", it, it.amount()).put("hold", it.hold());
     } else if (event instanceof EscrowEvent.Freed it) {
