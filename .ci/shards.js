@@ -28,6 +28,7 @@ export const SHARDS = {
   devices: `edge/* node/device/* node/sync/* node/files/* cluster-node/access/* Sync* *Device* *UnderRulesTest
     BrowserClientTest NativeClientTest SiteHubTest TwoPhonesTest LongAbsenceTest`,
   packages: 'examples/* node/cli/* Console*',
+  rules: 'node/escrow/* node/linearizable/*',
   services: 'cluster-node/*',
 };
 

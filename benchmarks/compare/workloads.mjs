@@ -20,7 +20,7 @@ import { randomBytes } from 'node:crypto';
  */
 
 /** The settings of the nodes, beside the defaults. */
-export const SETTINGS = 
+export const SETTINGS =
   'converge { documents { order {}, quota.resolver = linearizable }, indexes.order.by-shop = [fields.shop] }';
 
 const large = randomBytes(15_000).toString('base64');

@@ -41,7 +41,11 @@ function convergeRows([first, second]) {
     'Batch with a linearizable part': (n) =>
       post(`${first.url}/v1/batch`, {
         commands: [
-          ...['stock', 'note'].map((type) => ({ type, id: `d${n}`, body: { command: 'replace', fields: fieldsOf(n) } })),
+          ...['stock', 'note'].map((type) => ({
+            type,
+            id: `d${n}`,
+            body: { command: 'replace', fields: fieldsOf(n) },
+          })),
           { type: 'escrow', id: 'tea', body: { command: 'take', amount: 1 } },
         ],
       }),
