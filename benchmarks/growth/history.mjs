@@ -61,6 +61,17 @@ async function history(trial, events) {
   });
 }
 
+async function past(trial, events) {
+  const node = await trial.start();
+  await interleave(node, 'doc', 1, events);
+  await trial.restart();
+  const [middle] = (await get(node, `entities/doc/d0/history?from=${events >> 1}&limit=1`)).events;
+  const route = `entities/doc/d0/past?at=${new Date(Number.parseInt(middle.time, 10)).toISOString()}`;
+  const first = await get(node, route);
+  assert.ok(first.final);
+  return trial.repeated(200, async () => assert.deepEqual(await get(node, route), first));
+}
+
 async function hot(trial, events) {
   const node = await trial.start();
   await interleave(node, 'doc', 1, events);
@@ -121,6 +132,7 @@ export const HISTORY = {
   'download-new': { units: ['Document of a first download'], n: 2000, of: 'new documents', measure: downloadNew },
   webhook: { units: ['Event of a webhook backlog'], n: 10, of: 'documents of 150 events', measure: webhook },
   history: { units: ['Random history page of 100'], n: 2000, of: 'events', measure: history },
+  past: { units: ['Repeated read of a state in the middle'], n: 100_000, of: 'events', measure: past },
   hot: { units: ['Command to a hot entity'], n: 2000, of: 'events', measure: hot },
   late: { units: ['Write with one of ten old contexts'], n: 2000, of: 'missed events', measure: late },
   restart: { units: ['Restart'], n: 10_000, of: 'events', measure: restart },

@@ -3,6 +3,9 @@ package dev.converge.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Spliterator;
@@ -177,6 +180,49 @@ public final class EntityClient {
     return Later.map(
         history(id, from, limit),
         page -> page.path("events").valueStream().map(it -> new HistoryEntry(id, it)).toList());
+  }
+
+  /** Works like {@link #events}, with the state after each event. A page has at most 100 events. */
+  public CompletionStage<List<HistoryEntry>> eventsWithStates(String id, int from, int limit) {
+    return Later.map(
+        transport
+            .request("GET", path(id) + "/history", "states=true&from=" + from + "&limit=" + limit)
+            .forEntity(id)
+            .send(),
+        answer ->
+            answer
+                .body()
+                .path("events")
+                .valueStream()
+                .map(it -> new HistoryEntry(id, it))
+                .toList());
+  }
+
+  /**
+   * Reads the entity as it was at a time, on the responding node. The result is final only if no
+   * further event can get that time or an earlier one.
+   *
+   * @return the entity; fails with a {@link ProblemException} of status 410 if later events have
+   *     been compacted
+   */
+  public CompletionStage<Entity> stateAt(String id, Instant time) {
+    return past(id, "at", time.toString());
+  }
+
+  /**
+   * Reads the entity as it was after an event of its history. The result is final if the event is.
+   *
+   * @param event its replica and sequence number, such as {@code node-1:3}
+   * @return the entity; fails with a {@link ProblemException} of status 404 if the responding node
+   *     has no such event, or of status 410 if it has been compacted
+   */
+  public CompletionStage<Entity> stateAfter(String id, String event) {
+    return past(id, "after", event);
+  }
+
+  private CompletionStage<Entity> past(String id, String parameter, String value) {
+    String query = parameter + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8);
+    return seen(transport.request("GET", path(id) + "/past", query).forEntity(id));
   }
 
   /**

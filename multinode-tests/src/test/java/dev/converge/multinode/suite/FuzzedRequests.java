@@ -53,6 +53,7 @@ final class FuzzedRequests {
           "/v1/types/@",
           "/v1/types/@/indexes",
           "/v1/entities/cart/@/history",
+          "/v1/entities/cart/@/past",
           "/v1/entities/cart/@/export",
           "/v1/entities/@/@/readers",
           "/v1/public/@/@",

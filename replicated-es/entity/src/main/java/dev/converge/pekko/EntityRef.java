@@ -7,6 +7,7 @@ import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.HistoryPage;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -112,6 +113,40 @@ public interface EntityRef<C, E, S> {
    */
   default CompletionStage<HistoryPage<E>> history(int from, int limit, long maxBytes) {
     return history(from, limit);
+  }
+
+  /**
+   * Works like {@link #history(int, int)}, and also returns the state after each event. A page has
+   * at most 100 events, and fewer if they or the states are large; continue at {@link
+   * HistoryPage#next}.
+   */
+  default CompletionStage<HistoryWithStates<E, S>> historyWithStates(int from, int limit) {
+    throw withoutPast();
+  }
+
+  /**
+   * Returns the local replica's state after all events up to a time, including that millisecond.
+   * Before the first event, this is the empty state.
+   *
+   * @return the response, which is final only if no further event can get that time or an earlier
+   *     one. Fails with {@link HistoryCompactedException} if later events have been compacted
+   */
+  default CompletionStage<EntityAnswer<S>> stateAt(Instant time) {
+    throw withoutPast();
+  }
+
+  /**
+   * Returns the local replica's state after an event and all that precede it in the history.
+   *
+   * @return the response, which is final if the event is; empty if this replica has no such event.
+   *     Fails with {@link HistoryCompactedException} if the event has been compacted
+   */
+  default CompletionStage<Optional<EntityAnswer<S>>> stateAfter(Dot event) {
+    throw withoutPast();
+  }
+
+  private UnsupportedOperationException withoutPast() {
+    return new UnsupportedOperationException(getClass().getName() + " does not keep past states");
   }
 
   /**

@@ -20,6 +20,7 @@ import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.HistoryCompactedException;
 import dev.converge.pekko.HistoryGivenUpException;
 import dev.converge.pekko.PreconditionFailedException;
 import dev.converge.pekko.RequestReusedException;
@@ -235,6 +236,8 @@ public final class Problem extends RuntimeException {
           levelNotReached(String.valueOf(late.getMessage()))
               .withHeader(Responses.context(late.answer().token()));
       case MembershipException _ -> conflict(String.valueOf(e.getMessage()));
+      case HistoryCompactedException _ ->
+          new Problem(ProblemType.COMPACTED, String.valueOf(e.getMessage()));
       case FeedGoneException _, HistoryGivenUpException _ ->
           new Problem(ProblemType.GONE, String.valueOf(e.getMessage()));
       // No Retry-After: it fails here until it is repaired. Another node can serve it.

@@ -33,6 +33,8 @@ public enum ProblemType {
   FILE_NOT_REFERENCED(409, "File not referenced"),
   WRONG_OFFSET(409, "Wrong upload offset"),
   ERASED(410, "Erased"),
+  /** A past state needs events that compaction has removed. */
+  COMPACTED(410, "History compacted"),
   /**
    * A feed cursor's events have left the journal, or the history that a client saw was abandoned.
    */

@@ -54,7 +54,8 @@ public enum Workload {
       return ENTITY;
     }
     if (pattern.startsWith("/v1/entities") || pattern.startsWith("/v1/conflicts")) {
-      return pattern.equals("/v1/conflicts") || pattern.endsWith("/history") ? ENTITY_SCAN : ENTITY;
+      boolean isOfPast = pattern.endsWith("/history") || pattern.endsWith("/past");
+      return isOfPast || pattern.equals("/v1/conflicts") ? ENTITY_SCAN : ENTITY;
     }
     if (pattern.startsWith(RoutePaths.PUBLIC)) {
       return pattern.endsWith("/children") ? ENTITY_SCAN : ENTITY;

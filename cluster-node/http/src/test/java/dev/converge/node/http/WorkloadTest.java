@@ -14,6 +14,7 @@ class WorkloadTest {
     "/v1/entities/{type}/{id}/erase, OPERATE, OPERATOR",
     "/v1/entities/{type}/{id}, WRITE, ENTITY",
     "/v1/entities/{type}/{id}/history, READ, ENTITY_SCAN",
+    "/v1/entities/{type}/{id}/past, READ, ENTITY_SCAN",
     "/v1/entities/{type}, READ, ENTITY_LIST",
     "/v1/conflicts, READ, ENTITY_SCAN",
     "/v1/data/{key}, WRITE, STORE",

@@ -247,6 +247,7 @@ public class SharingTest {
     assertThat(anonymous(parts.get(2)).statusCode()).isEqualTo(200);
     assertThat(anonymous(link + "?read=all").statusCode()).isEqualTo(400);
     assertThat(anonymous("/v1/public/board").statusCode()).isEqualTo(404);
+    assertThat(anonymous(link + "/past?at=2100-01-01T00:00:00Z").statusCode()).isEqualTo(404);
     assertThat(anonymous("/v1/entities/board/shown").statusCode()).isEqualTo(401);
     assertThat(node.send(ann, "POST", link, "{}").statusCode()).isEqualTo(405);
     assertThat(node.send(ann, "OPTIONS", link, "").statusCode()).isEqualTo(204);

@@ -189,6 +189,10 @@ class StrangerOverHttpTest {
       for (String part : List.of("", "/history", "/changes", "/conflicts")) {
         all.add(probe("GET " + ENTITY + part, 404, path + part, ""));
       }
+      all.add(probe("GET " + ENTITY + "/history", 404, path + "/history?states=true", ""));
+      for (String when : List.of("at=2100-01-01T00:00:00Z", "after=node-1:1", "after=none:9")) {
+        all.add(probe("GET " + ENTITY + "/past", 404, path + "/past?" + when, ""));
+      }
       all.add(probe("GET " + ENTITY, 404, path + "?read=majority", ""));
       all.add(probe("GET " + ENTITY, 404, path, "", "If-None-Match", "*"));
       all.add(probe("GET " + ENTITY, 404, path, "", "If-Match", "\"tag\""));

@@ -262,6 +262,19 @@ class ConsoleTest {
   }
 
   @Test
+  void theHistoryShowsTheStateAfterTheChosenEvent() throws Exception {
+    post("/v1/entities/counter/audited", "{'command':'increment','by':40}");
+    post("/v1/entities/counter/audited", "{'command':'increment','by':2}");
+
+    ConsolePage page = console("#/?type=counter&id=audited&event=node-1:1");
+    page.press("State after node-1:1");
+    page.see(".past-state", "value 40");
+    page.checkAccessibility();
+    page.go("#/?type=counter&id=audited&event=node-1:2&at=node-2");
+    page.see(".past-state", "State after node-1:2 value 42");
+  }
+
+  @Test
   void theSearchFormFindsEntitiesByAnIndexAndShowsThemAsText() throws Exception {
     String note =
         "{'id':'<i>%s','body':{'command':'patch','fields':{'author':'<b>ada','year':%s,'text':'%s'}}}";

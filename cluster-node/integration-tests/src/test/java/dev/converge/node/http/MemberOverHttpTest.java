@@ -215,6 +215,30 @@ class MemberOverHttpTest {
   }
 
   @Test
+  void pastStatesNeedTheRuleOfTheHistory() throws Exception {
+    String reader = node.member("gwen", "earlier", "read");
+    String historian = node.member("historian", "earlier", "read");
+    node.put(OPERATOR, "job/earlier", "'team':'earlier','title':'draft'");
+    node.put(OPERATOR, "job/earlier", "'team':'earlier','title':'done'");
+    JsonNode first = node.get(OPERATOR, JOBS + "/earlier/history").at("/events/0/dot");
+    List<String> paths =
+        List.of(
+            JOBS + "/earlier/history?states=true",
+            JOBS + "/earlier/past?at=2100-01-01T00:00:00Z",
+            JOBS + "/earlier/past?after=" + first.path("replica").asText() + ":1");
+
+    for (String path : paths) {
+      assertThat(node.send(reader, "GET", path, "").statusCode()).as(path).isEqualTo(403);
+      assertThat(node.get(historian, path).findValue("state").at("/fields/title").asText())
+          .isEqualTo(path.contains("at=") ? "done" : "draft");
+    }
+    remove("historian");
+    for (String path : paths) {
+      assertThat(node.send(historian, "GET", path, "").statusCode()).as(path).isEqualTo(404);
+    }
+  }
+
+  @Test
   void aMemberListsAndResolvesTheConflictsOfTheTeam() throws Exception {
     String gus = node.member("gus", "disputes", "write");
     String conflict = node.conflict("dispute", "disputes");

@@ -318,6 +318,17 @@ class LostAccessUnderRulesTest {
   }
 
   @Test
+  void aPastStateNeedsTheGroupsOfTheHistoryRuleUntilTheEnd() {
+    join("auditors");
+    put(LAST, me, "", me);
+    String past = "/v1/entities/" + path("memo/" + id(LAST)) + "/past?at=2100-01-01T00:00:00Z";
+    get(past).expect(200);
+    interruptWith(() -> leave("auditors"));
+
+    get(past).expect(403);
+  }
+
+  @Test
   void theCursorOfConflictsNamesNoEntityThatJoinedTheTeamLater() {
     put("ours", me, "", me);
     put("theirs", "strangers", "", "folder");

@@ -50,6 +50,7 @@ import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
 import dev.converge.replica.feed.rows.FeedScope;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -135,6 +136,11 @@ class RegionEntitiesTest {
     assertThat(get(ref.get(ReadLevel.session(second.token()), null))).isEqualTo(get(hosted.get()));
     assertThat(get(ref.history(0, 10))).isEqualTo(get(hosted.history(0, 10)));
     assertThat(get(ref.history(0, 10)).events().get(0).event().by()).isEqualTo("ann");
+    assertThat(get(ref.historyWithStates(0, 10)).states())
+        .containsExactly(new State(2), new State(5));
+    assertThat(get(ref.stateAfter(second.written().get(0)))).contains(get(hosted.get()));
+    assertThat(get(ref.stateAt(Instant.MIN)).state()).isEqualTo(new State(0));
+    assertThat(get(ref.stateAt(Instant.MAX)).state()).isEqualTo(new State(5));
     assertThat(at(1).peek(TYPE, ref.id())).contains(new State(5));
     assertThat(get(at(1).repair(TYPE, ref.id())).checked()).isEqualTo(2);
     assertThat(at(1).clock().now()).isGreaterThan(second.time());

@@ -150,7 +150,15 @@ class RegionOverHttpTest {
     await().atMost(LIMIT).until(() -> json(ok(counter, "")).path("final").asBoolean());
 
     for (String rest :
-        List.of("", "?numbers=text", "?read=session", "/history", "/export", "?x=1")) {
+        List.of(
+            "",
+            "?numbers=text",
+            "?read=session",
+            "/history",
+            "/history?states=true",
+            "/past?at=2100-01-01T00:00:00Z",
+            "/export",
+            "?x=1")) {
       HttpResponse<String> here =
           send(1, OPERATOR, counter + rest, "", "Converge-Context", context);
       HttpResponse<String> host =

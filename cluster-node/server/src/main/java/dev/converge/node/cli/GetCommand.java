@@ -2,6 +2,8 @@ package dev.converge.node.cli;
 
 import dev.converge.node.cli.common.CommandFailedException;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,9 +40,32 @@ final class GetCommand extends DataCommand {
           "Consistency level: local, majority or linearizable. Default: the type's configured level.")
   private @Nullable Level level;
 
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      description = "Print the state at a past time, such as 2026-03-10T12:00:00Z.")
+  private @Nullable String time;
+
+  @Option(
+      names = "--after",
+      paramLabel = "EVENT",
+      description = "Print the state after an event of the history, such as node-1:3.")
+  private @Nullable String event;
+
   @Override
   public Integer call() throws CommandFailedException {
-    printEntity(connect().read(new RequestPath(entity.path()).with("read", level)));
+    if (Stream.of(level, time, event).filter(Objects::nonNull).count() > 1) {
+      throw invalid("--read, --at and --after exclude each other; give only one of them");
+    }
+    if (time == null && event == null) {
+      printEntity(connect().read(new RequestPath(entity.path()).with("read", level)));
+    } else {
+      RequestPath past = new RequestPath(entity.path("past")).with("at", time).with("after", event);
+      // The tag of a past state is of no use as a precondition.
+      Output out = output();
+      out.line(render(connect().read(past).body(), EntityText::details));
+      out.flush();
+    }
     return 0;
   }
 }

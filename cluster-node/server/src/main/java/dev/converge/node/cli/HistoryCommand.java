@@ -28,6 +28,9 @@ final class HistoryCommand extends DataCommand {
       description = "Print only the newest N events. Default: all events.")
   private @Nullable Integer last;
 
+  @Option(names = "--states", description = "Also print the state after each event.")
+  private boolean withStates;
+
   @Override
   public Integer call() throws CommandFailedException {
     int wanted = last == null ? Integer.MAX_VALUE : last;
@@ -37,10 +40,10 @@ final class HistoryCommand extends DataCommand {
     DataClient client = connect();
     Output out = output();
     // The end is fixed first, so that the command also finishes for a busy entity.
-    long end = page(client, -1, 1).path("total").asLong();
+    long end = page(client, -1, 1, false).path("total").asLong();
     long from = Math.max(0, end - wanted);
     while (from < end) {
-      JsonNode page = page(client, from, Math.min(HISTORY_PAGE, end - from));
+      JsonNode page = page(client, from, Math.min(HISTORY_PAGE, end - from), withStates);
       long first = page.path("from").asLong();
       if (first > from) {
         notice("Compaction has removed the events before position " + first + ".");
@@ -68,8 +71,9 @@ final class HistoryCommand extends DataCommand {
     return 0;
   }
 
-  private JsonNode page(DataClient client, long from, long limit) throws CommandFailedException {
+  private JsonNode page(DataClient client, long from, long limit, boolean states)
+      throws CommandFailedException {
     RequestPath path = new RequestPath(entity.path("history"));
-    return client.read(path.with("from", from).with("limit", limit)).body();
+    return client.read(path.with("from", from).with("limit", limit).flag("states", states)).body();
   }
 }

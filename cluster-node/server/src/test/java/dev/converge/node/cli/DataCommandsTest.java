@@ -7,6 +7,9 @@ import static org.awaitility.Awaitility.await;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.client.Command;
 import dev.converge.client.ConvergeClient;
+import dev.converge.client.Entity;
+import dev.converge.client.EntityClient;
+import dev.converge.client.HistoryEntry;
 import dev.converge.client.Queued;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.NodeConfig;
@@ -229,6 +232,54 @@ class DataCommandsTest {
         .allMatch(event -> event.matches("\\S+T\\S+Z  node-1\\S*:\\d  applied  \\{.*"));
     assertThat(line("history counter past --last 2 --json").values("/dot/seq"))
         .containsExactly("2", "3");
+  }
+
+  @Test
+  void pastStatesAreReadAtATimeAfterAnEventAndWithTheHistory() {
+    for (int by = 1; by <= 3; by++) {
+      line("run counter audit increment --write final --timeout 50s by:=" + by).lines();
+    }
+
+    assertThat(line("history counter audit --states --json").values("/state/value"))
+        .containsExactly("1", "3", "6");
+    assertThat(line("history counter audit --states --last 1").out())
+        .contains("state={\"value\":6}");
+    assertThat(line("get counter audit --after node-1:2").lines())
+        .contains("final    yes", "  \"value\" : 3");
+    assertThat(
+            line("get counter audit --at 2020-01-01T00:00:00+01:00 --json").values("/state/value"))
+        .containsExactly("0");
+    assertThat(line("get counter audit --at 2100-01-01T00:00:00Z").lines())
+        .contains("final    no", "  \"value\" : 6");
+    assertThat(line("get counter audit --at Tuesday").error(1)).contains("a time with an offset");
+    assertThat(line("get counter audit --after 3").error(1)).contains("such as node-1:3");
+    assertThat(line("get counter audit --after node-1:4").error(1))
+        .contains("has no event node-1:4");
+    assertThat(line("get counter audit --after node-1:1 --read local").error(2))
+        .contains("exclude each other");
+  }
+
+  @Test
+  void theJavaClientReadsPastStates() {
+    record Count(long value) {}
+    try (ConvergeClient client = ConvergeClient.of(URI.create(url()))) {
+      EntityClient counters = client.entities("counter");
+      line("run counter client increment by:=2 --write final --timeout 50s").lines();
+      line("run counter client increment by:=3").lines();
+
+      List<HistoryEntry> events =
+          counters.eventsWithStates("client", 0, 10).toCompletableFuture().join();
+      Entity first = counters.stateAfter("client", "node-1:1").toCompletableFuture().join();
+      Entity last =
+          counters.stateAt("client", events.getLast().time()).toCompletableFuture().join();
+
+      assertThat(events)
+          .extracting(it -> it.json().at("/state/value").asInt())
+          .containsExactly(2, 5);
+      assertThat(first.state(Count.class)).isEqualTo(new Count(2));
+      assertThat(first.isFinal()).isTrue();
+      assertThat(last.state(Count.class)).isEqualTo(new Count(5));
+    }
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.CommandTooLateException;
 import dev.converge.pekko.EarlierRequestMissingException;
 import dev.converge.pekko.EntityDamagedException;
+import dev.converge.pekko.HistoryCompactedException;
 import dev.converge.pekko.HistoryGivenUpException;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.PreconditionFailedException;
@@ -25,6 +26,7 @@ public enum RelayedFailures {
   REUSED(RequestReusedException.class, RequestReusedException::new),
   DAMAGED(EntityDamagedException.class, EntityDamagedException::new),
   GIVEN_UP(HistoryGivenUpException.class, message -> new HistoryGivenUpException()),
+  COMPACTED(HistoryCompactedException.class, HistoryCompactedException::new),
   ILLEGAL_ARGUMENT(IllegalArgumentException.class, IllegalArgumentException::new),
   ILLEGAL_STATE(IllegalStateException.class, IllegalStateException::new),
   UNSUPPORTED(UnsupportedOperationException.class, UnsupportedOperationException::new);

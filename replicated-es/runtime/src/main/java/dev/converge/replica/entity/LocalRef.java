@@ -20,6 +20,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Erasure;
 import dev.converge.pekko.HistoryGivenUpException;
+import dev.converge.pekko.HistoryWithStates;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
@@ -48,6 +49,7 @@ import dev.converge.replica.trace.WriteTraces;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.context.Context;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -593,9 +595,7 @@ public final class LocalRef<C, E, S>
 
   @Override
   public CompletionStage<HistoryPage<E>> history(int from, int limit, long maxBytes) {
-    if (from < 0 || limit < 1) {
-      throw new IllegalArgumentException("from must be at least 0 and limit at least 1");
-    }
+    PastStates.checkPage(from, limit);
     Deadline deadline = new Deadline(null);
     return this.<InMemory<?>>read(
             live -> new InMemory<>(live.history(from, limit), live.gone()), deadline)
@@ -606,6 +606,16 @@ public final class LocalRef<C, E, S>
                     runtime.blocking())
                 : CompletableFuture.completedFuture(live.page()))
         .thenApply(page -> copyOf(this.<HistoryPage<E>>typed(page)));
+  }
+
+  private <A> CompletionStage<A> readPast(
+      BiFunction<PastStates<C, E, S>, LiveEntity<C, E, S>, PastStates.Read<A>> query) {
+    PastStates<C, E, S> past = new PastStates<>(runtime, type, id);
+    return this.<PastStates.Read<A>>read(
+            live -> query.apply(past, this.<LiveEntity<C, E, S>>typed(live)), new Deadline(null))
+        .thenCompose(PastStates.Read::finish)
+        .exceptionallyCompose(error ->
+            CompletableFuture.failedFuture(withNodeName(Failures.cause(error), partition, key)));
   }
 
   private HistoryPage<E> copyOf(HistoryPage<E> page) {
@@ -636,6 +646,23 @@ public final class LocalRef<C, E, S>
       events.add(newer.events().get(i));
     }
     return new HistoryPage<>(events, start, newer.total());
+  }
+
+  @Override
+  public CompletionStage<HistoryWithStates<E, S>> historyWithStates(int from, int limit) {
+    PastStates.checkPage(from, limit);
+    return readPast((past, live) -> past.page(live, from, limit));
+  }
+
+  @Override
+  public CompletionStage<EntityAnswer<S>> stateAt(Instant time) {
+    HybridTimestamp end = PastStates.endOf(time);
+    return readPast((past, live) -> past.at(live, end));
+  }
+
+  @Override
+  public CompletionStage<Optional<EntityAnswer<S>>> stateAfter(Dot event) {
+    return readPast((past, live) -> past.after(live, event));
   }
 
   @Override

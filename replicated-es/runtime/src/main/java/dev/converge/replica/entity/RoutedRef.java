@@ -10,6 +10,7 @@ import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.HistoryWithStates;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
@@ -21,6 +22,7 @@ import dev.converge.replica.entity.command.OrderedRef;
 import dev.converge.replica.entity.command.SessionRef;
 import dev.converge.replica.threads.Failures;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -133,6 +135,21 @@ public final class RoutedRef<C, E, S>
   @Override
   public CompletionStage<HistoryPage<E>> history(int from, int limit, long maxBytes) {
     return call(ref -> ref.history(from, limit, maxBytes));
+  }
+
+  @Override
+  public CompletionStage<HistoryWithStates<E, S>> historyWithStates(int from, int limit) {
+    return call(ref -> ref.historyWithStates(from, limit));
+  }
+
+  @Override
+  public CompletionStage<EntityAnswer<S>> stateAt(Instant time) {
+    return call(ref -> ref.stateAt(time));
+  }
+
+  @Override
+  public CompletionStage<Optional<EntityAnswer<S>>> stateAfter(Dot event) {
+    return call(ref -> ref.stateAfter(event));
   }
 
   @Override

@@ -16,6 +16,7 @@ import dev.converge.pekko.Choice;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.HistoryWithStates;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.PreconditionFailedException;
 import dev.converge.pekko.ReadLevel;
@@ -32,6 +33,7 @@ import dev.converge.replica.remote.Wire;
 import dev.converge.replica.remote.WriteNotRunException;
 import dev.converge.replica.threads.Failures;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +64,10 @@ final class RefServices<C, E, S> {
 
   record History(int from, int limit, long maxBytes) {}
 
+  record Page(int from, int limit) {}
+
+  record Time(long millis) {}
+
   record EventFinal(Dot event, Duration limit) {}
 
   record VersionFinal(VersionVector version, Duration limit) {}
@@ -88,6 +94,9 @@ final class RefServices<C, E, S> {
   final Service<Request<Get>, EntityAnswer<S>> getLinearizable;
 
   final Service<Request<History>, HistoryPage<E>> history;
+  final Service<Request<Page>, HistoryWithStates<E, S>> historyWithStates;
+  final Service<Request<Time>, EntityAnswer<S>> stateAt;
+  final Service<Request<Dot>, Optional<EntityAnswer<S>>> stateAfter;
   final Service<Request<EventFinal>, Optional<Folded<E>>> eventFinal;
   final Service<Request<VersionFinal>, EntityAnswer<S>> versionFinal;
   final Service<Request<Committed<S>>, EntityRef.Outcome<E, S>> outcome;
@@ -148,6 +157,31 @@ final class RefServices<C, E, S> {
             _ -> Wire.of(History.class),
             TypeWire::histories,
             (ref, it) -> ref.history(it.from(), it.limit(), it.maxBytes()));
+    historyWithStates =
+        serve(
+            "entity-history-states/1",
+            REPEATABLE,
+            _ -> Wire.of(Page.class),
+            type ->
+                generic(
+                    HistoryWithStates.class,
+                    type.histories().at("page"),
+                    type.states().list().at("states")),
+            (ref, it) -> ref.historyWithStates(it.from(), it.limit()));
+    stateAt =
+        serve(
+            "entity-state-at/1",
+            REPEATABLE,
+            _ -> Wire.of(Time.class),
+            TypeWire::answers,
+            (ref, it) -> ref.stateAt(Instant.ofEpochMilli(it.millis())));
+    stateAfter =
+        serve(
+            "entity-state-after/1",
+            REPEATABLE,
+            _ -> Wire.DOT,
+            type -> type.answers().optional(),
+            EntityRef::stateAfter);
     eventFinal =
         serve(
             "entity-event-final/1",

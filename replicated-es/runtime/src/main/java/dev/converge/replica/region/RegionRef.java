@@ -10,12 +10,14 @@ import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.HistoryWithStates;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.PreconditionFailedException;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.WriteLevel;
 import dev.converge.pekko.WriteLevelNotReachedException;
+import dev.converge.replica.entity.PastStates;
 import dev.converge.replica.entity.RoutedRef;
 import dev.converge.replica.entity.command.CommandGuard;
 import dev.converge.replica.entity.command.Guardable;
@@ -35,6 +37,7 @@ import dev.converge.replica.remote.Empty;
 import dev.converge.replica.remote.EntityVersion;
 import dev.converge.replica.remote.Service;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -235,12 +238,31 @@ final class RegionRef<C, E, S> implements Guardable<C, E, S>, OrderedRef<C> {
 
   @Override
   public CompletionStage<HistoryPage<E>> history(int from, int limit, long maxBytes) {
-    if (from < 0 || limit < 1) {
-      throw new IllegalArgumentException("from must be at least 0 and limit at least 1");
-    }
+    PastStates.checkPage(from, limit);
     return route.read(
         here -> here.get(type, id).history(from, limit, maxBytes),
         () -> call(services.history, null, new History(from, limit, maxBytes)));
+  }
+
+  @Override
+  public CompletionStage<HistoryWithStates<E, S>> historyWithStates(int from, int limit) {
+    PastStates.checkPage(from, limit);
+    return route.read(
+        here -> here.get(type, id).historyWithStates(from, limit),
+        () -> call(services.historyWithStates, null, new RefServices.Page(from, limit)));
+  }
+
+  @Override
+  public CompletionStage<EntityAnswer<S>> stateAt(Instant time) {
+    RefServices.Time sent = new RefServices.Time(PastStates.endOf(time).millis());
+    return route.read(
+        here -> here.get(type, id).stateAt(time), () -> call(services.stateAt, null, sent));
+  }
+
+  @Override
+  public CompletionStage<Optional<EntityAnswer<S>>> stateAfter(Dot event) {
+    return route.read(
+        here -> here.get(type, id).stateAfter(event), () -> call(services.stateAfter, null, event));
   }
 
   @Override

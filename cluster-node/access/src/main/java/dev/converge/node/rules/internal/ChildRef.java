@@ -7,12 +7,14 @@ import dev.converge.engine.fold.HistoryPage;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.HistoryWithStates;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
 import dev.converge.replica.entity.command.CommandGuard;
 import dev.converge.replica.entity.command.Guardable;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -77,6 +79,21 @@ record ChildRef<C, E, S>(
   @Override
   public CompletionStage<HistoryPage<E>> history(int from, int limit) {
     return ref.history(from, limit);
+  }
+
+  @Override
+  public CompletionStage<HistoryWithStates<E, S>> historyWithStates(int from, int limit) {
+    return ref.historyWithStates(from, limit);
+  }
+
+  @Override
+  public CompletionStage<EntityAnswer<S>> stateAt(Instant time) {
+    return ref.stateAt(time);
+  }
+
+  @Override
+  public CompletionStage<Optional<EntityAnswer<S>>> stateAfter(Dot event) {
+    return ref.stateAfter(event);
   }
 
   @Override

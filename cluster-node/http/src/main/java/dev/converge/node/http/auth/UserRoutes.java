@@ -29,6 +29,7 @@ final class UserRoutes {
           "GET " + ENTITY,
           "POST " + ENTITY,
           "GET " + ENTITY + "/history",
+          "GET " + ENTITY + "/past",
           "GET " + ENTITY + "/changes",
           "GET " + ENTITY + "/conflicts",
           "GET " + ENTITY + "/files/{sha256}",

@@ -10,7 +10,6 @@ import dev.converge.node.http.HostedAt;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Preconditions;
 import dev.converge.node.http.Problem;
-import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.ReadParameter;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
@@ -20,7 +19,6 @@ import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
-import dev.converge.node.security.access.User;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.ReadLevel;
@@ -32,17 +30,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.pekko.stream.javadsl.JavaFlowSupport;
 
-/** {@code /v1/entities}: commands, states, histories and changes of replicated entities. */
+/** {@code /v1/entities}: commands, states and changes of replicated entities. */
 public final class EntityRoutes {
-  private static final int MAX_PAGE = 10_000;
-
-  /** The stored size of a page of history, which is several times larger once decoded. */
-  private static final long PAGE_BYTES = PageBudget.MAX_CHARS / 2;
-
   private final EntityHost entities;
   private final EntityHost hosted;
   private final HostedTypes types;
@@ -83,6 +74,7 @@ public final class EntityRoutes {
     // A merge of tokens must not depend on the partition of its target.
     HostedAt reader = call -> isMerge(call) ? HostedAt.HERE : host.partition(call);
     SplitBatch batches = new SplitBatch(forwarding);
+    new HistoryRoutes(entities, types, rules, json).addTo(router, host);
     new BatchRoute(hosted, types, rules, writes).addTo(router, forwarding.layout());
     router
         .add(
@@ -92,12 +84,6 @@ public final class EntityRoutes {
             host,
             call -> writes.run(call, types.of(call)))
         .add("GET", "/v1/entities/{type}/{id}", Access.READ, reader, this::get)
-        .add(
-            "GET",
-            "/v1/entities/{type}/{id}/history",
-            Access.READ,
-            host,
-            call -> history(call, types.of(call)))
         .add(
             "GET",
             "/v1/entities/{type}/{id}/changes",
@@ -187,55 +173,6 @@ public final class EntityRoutes {
   private CompletionStage<HttpResponse> merged(Call call) {
     return CompletableFuture.completedFuture(
         Responses.seen(call, Responses.noContent(), SessionToken.EMPTY, entities::shorten));
-  }
-
-  private <C, E, S> CompletionStage<HttpResponse> history(Call call, HostedType<C, E, S> type) {
-    call.onlyQuery("from", "limit");
-    int from = call.number("from", 0, -MAX_PAGE, Integer.MAX_VALUE);
-    int limit = call.number("limit", 1_000, 1, MAX_PAGE);
-    EntityRef<C, E, S> ref = ref(type, call.key("id"));
-    if (!RuleCheck.applies(call)) {
-      return historyPage(type, ref, from, limit);
-    }
-    Function<User, CompletionStage<HttpResponse>> read =
-        user -> {
-          Supplier<CompletionStage<Void>> check =
-              () -> requireHistory(user, type.type().name(), ref.id());
-          return check
-              .get()
-              .thenCompose(_ -> RuleCheck.checked(historyPage(type, ref, from, limit), check));
-        };
-    return rules.reading(call, type.type(), ref.id(), () -> rules.withGroups(call, read));
-  }
-
-  /** A history shows values from before a user became a reader, so it has a rule of its own. */
-  private CompletionStage<Void> requireHistory(User user, String type, String id) {
-    return rules
-        .rules()
-        .mayReadHistory(type, id, user, entities)
-        .thenAccept(isAllowed -> {
-          if (!isAllowed) {
-            throw new Problem(
-                ProblemType.FORBIDDEN,
-                "the access rule 'history' does not let you read the history of %s '%s'"
-                    .formatted(type, id));
-          }
-        });
-  }
-
-  private <C, E, S> CompletionStage<HttpResponse> historyPage(
-      HostedType<C, E, S> type, EntityRef<C, E, S> ref, int from, int limit) {
-    if (from < 0) {
-      // The start of the history is not looked up, because that can scan all of it.
-      return ref.history(Integer.MAX_VALUE, 1)
-          .thenCompose(end -> ref.history(Math.max(0, end.total() + from), limit, PAGE_BYTES))
-          .thenApply(page -> Responses.json(json.history(type, page)));
-    }
-    return ref.history(from, limit, PAGE_BYTES)
-        .thenCompose(page ->
-            (from == 0 ? CompletableFuture.completedFuture(page) : ref.history(0, 1))
-                .thenApply(first ->
-                    Responses.json(json.history(type, page).put("truncatedBefore", first.from()))));
   }
 
   /**

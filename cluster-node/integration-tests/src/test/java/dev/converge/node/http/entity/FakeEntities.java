@@ -22,6 +22,7 @@ import dev.converge.pekko.SessionToken;
 import dev.converge.replica.entity.LocalBatch;
 import dev.converge.replica.threads.Backlog;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -176,6 +177,11 @@ public final class FakeEntities implements EntityHost {
       return answer(
           "history " + name + " " + from + " " + limit,
           FakeEntities.<HistoryPage<E>>fitting(history));
+    }
+
+    @Override
+    public CompletionStage<EntityAnswer<S>> stateAt(Instant time) {
+      return get();
     }
 
     @Override

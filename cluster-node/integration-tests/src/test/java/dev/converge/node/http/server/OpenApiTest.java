@@ -288,6 +288,12 @@ class OpenApiTest {
       {"POST", "/v1/batch", "{'commands':[{'type':'counter'}]}", "/v1/batch"},
       {"GET", "/v1/entities/counter/c", "", "/v1/entities/{type}/{id}"},
       {"GET", "/v1/entities/counter/c/history", "", "/v1/entities/{type}/{id}/history"},
+      {
+        "GET",
+        "/v1/entities/counter/c/past?at=2026-03-10T12:00:00Z",
+        "",
+        "/v1/entities/{type}/{id}/past"
+      },
       {"GET", "/v1/entities/counter", "", "/v1/entities/{type}"},
       {"GET", "/v1/entities/counter?states=true", "", "/v1/entities/{type}"},
       {"GET", "/v1/entities/counter?index=i&equal=1", "", "/v1/entities/{type}"},

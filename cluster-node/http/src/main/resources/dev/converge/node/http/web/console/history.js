@@ -3,6 +3,7 @@
 /** @import { Params } from './route.js' */
 /** @import { Answer, EntityEvent, HistoryPage, Subject } from './types.js' */
 import { Fragment, h } from 'preact';
+import { useState } from 'preact/hooks';
 import { pathOf, withQuery } from './api.js';
 import { nameOf } from './causality.js';
 import { useCluster } from './cluster.js';
@@ -14,6 +15,7 @@ import { count, number } from './format.js';
 import { useAnswer } from './live.js';
 import { amend } from './route.js';
 import { button, empty, NodeName, panel, problem, select, submits, table } from './ui.js';
+import { Value } from './value.js';
 
 const PAGE = 50;
 
@@ -71,6 +73,15 @@ function EventTable({ events, selected }) {
   );
 }
 
+/** @param {{path: string, event: EntityEvent, position: number}} props */
+function StateAfter({ path, event, position }) {
+  /** @type {Answer<HistoryPage>} */
+  const { data, error } = useAnswer(withQuery(path, { from: position, limit: 1, states: 'true' }));
+  // A late event moves the later ones, so the position may belong to another event until the page is read again.
+  const read = data?.events.find(({ dot }) => nameOf(dot) === nameOf(event.dot));
+  return h(Fragment, null, problem(error), read && h(Value, { value: read.state }));
+}
+
 /** @param {HistoryPage} page */
 const rangeOf = ({ from, total, events }) =>
   events.length === total || events.length === 0
@@ -81,10 +92,10 @@ const rangeOf = ({ from, total, events }) =>
 export function History({ subject, params, children }) {
   const { self, nodes, at } = useCluster();
   const node = params.at ?? self;
+  const path = at(node, `${pathOf(subject)}/history`);
+  const [showsState, setShowsState] = useState(false);
   /** @type {Answer<HistoryPage>} */
-  const { data: page, error } = useAnswer(
-    withQuery(at(node, `${pathOf(subject)}/history`), { from: params.from ?? -PAGE, limit: PAGE }),
-  );
+  const { data: page, error } = useAnswer(withQuery(path, { from: params.from ?? -PAGE, limit: PAGE }));
   const events = page?.events ?? [];
   const selected = events.find(({ dot }) => nameOf(dot) === params.event) ?? events.at(-1);
   // A choice pins the page, or new events would push the chosen one out, and the focus with it.
@@ -117,6 +128,18 @@ export function History({ subject, params, children }) {
               { class: 'history' },
               h('div', { class: 'stack tight' }, h(Diagram, { events, selected, choose }), h(Legend, null)),
               h(EventDetails, { event: selected, events }),
+            ),
+            h(
+              'details',
+              {
+                class: 'past-state',
+                open: showsState,
+                onToggle: (/** @type {Event} */ toggle) =>
+                  setShowsState(/** @type {HTMLDetailsElement} */ (toggle.currentTarget).open),
+              },
+              h('summary', null, `State after ${nameOf(selected.dot)}`),
+              showsState &&
+                h(StateAfter, { path, event: selected, position: (page?.from ?? 0) + events.indexOf(selected) }),
             ),
             h('details', null, h('summary', null, 'Show as a table'), h(EventTable, { events, selected })),
           ]

@@ -55,6 +55,7 @@ export type EntityEvent = Causal & {
   replacement?: unknown;
   duplicateOf?: Dot;
   final?: boolean;
+  state?: unknown;
 };
 export type HistoryPage = { events: EntityEvent[]; from: number; total: number; truncatedBefore?: number };
 export type FeedEntry = Pick<EntityEvent, 'dot' | 'time' | 'by' | 'event' | 'decision'> & {
