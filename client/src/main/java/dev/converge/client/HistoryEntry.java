@@ -69,6 +69,28 @@ public final class HistoryEntry {
     return Optional.ofNullable(json.path("deviceTime").textValue()).map(Instant::parse);
   }
 
+  /**
+   * Returns the entity's state after the event, if the entry is from {@link
+   * EntityClient#eventsWithStates}. Callers must not modify it.
+   */
+  public Optional<JsonNode> state() {
+    return Optional.ofNullable(json.get("state"));
+  }
+
+  /**
+   * Returns the {@linkplain #state() state} as an instance of a class.
+   *
+   * @throws IllegalArgumentException if it does not fit the class; see {@link JsonMapping}
+   */
+  public <T> Optional<T> state(Class<T> as) {
+    return state(as, JsonMapping.DEFAULT);
+  }
+
+  /** Works like {@link #state(Class)}, for a type with Jackson modules. */
+  public <T> Optional<T> state(Class<T> as, JsonMapping mapping) {
+    return state().map(it -> mapping.read("a state of '" + id + "'", it, as));
+  }
+
   /** Returns the entry as the node sent it. Callers must not modify it. */
   public JsonNode json() {
     return json;

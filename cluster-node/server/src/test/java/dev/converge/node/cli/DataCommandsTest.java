@@ -274,8 +274,8 @@ class DataCommandsTest {
           counters.stateAt("client", events.getLast().time()).toCompletableFuture().join();
 
       assertThat(events)
-          .extracting(it -> it.json().at("/state/value").asInt())
-          .containsExactly(2, 5);
+          .extracting(it -> it.state(Count.class).orElseThrow().value())
+          .containsExactly(2L, 5L);
       assertThat(first.state(Count.class)).isEqualTo(new Count(2));
       assertThat(first.isFinal()).isTrue();
       assertThat(last.state(Count.class)).isEqualTo(new Count(5));
