@@ -385,4 +385,20 @@ class DecidedBatchTest {
     assertThat(read(cluster.node(1), Escrow.TYPE, "lent/other").share("node:node-2")).isEqualTo(1);
     assertThat(read(cluster.node(1), SCRIPT, "lent/rx").left()).isEqualTo(3);
   }
+
+  @Test
+  void eachPartNamesTheUserForWhomItWasWritten() {
+    open("named", 1, 30);
+    String batch =
+        """
+        {'commands':[{'type':'script','id':'named/rx','body':{'command':'fill','order':'o1'}},
+          {'type':'sale','id':'named/o1','body':{'command':'place','packs':1}},
+          {'type':'escrow','id':'named/pills','body':{'command':'take','amount':1}}]}\
+        """;
+    http(1, "/v1/batch?onBehalfOf=ada", batch).expect(200);
+    for (String entity : List.of("script/named%2Frx", "sale/named%2Fo1", "escrow/named%2Fpills")) {
+      JsonNode history = http(1, "/v1/entities/" + entity + "/history", "").expect(200).body();
+      assertThat(history.findValuesAsText("onBehalfOf")).as(entity).containsExactly("ada");
+    }
+  }
 }

@@ -139,7 +139,8 @@ class WhoAndWhenTest {
               .events()
               .getFirst()
               .event();
-      assertThat(last(shop, "expense", "d1").deviceTime()).contains(stored.deviceTime());
+      assertThat(last(shop, "expense", "d1").deviceTime())
+          .contains(Instant.ofEpochMilli(stored.deviceTime()));
     }
   }
 

@@ -4,7 +4,6 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -150,13 +149,12 @@ public record ReplicatedEvent<E>(
   }
 
   /**
-   * Returns when a device made the write, which may be long before {@link #time}. It is the
-   * device's claim, and no node verifies it. Null for other writes, and if the device could not
-   * tell.
+   * Returns when a device made the write, in milliseconds since 1970, which may be long before
+   * {@link #time}. It is the device's claim, and no node verifies it. Null for other writes, and if
+   * the device could not tell.
    */
-  public @Nullable Instant deviceTime() {
-    Long millis = fields.attribution().deviceTime();
-    return millis == null ? null : Instant.ofEpochMilli(millis);
+  public @Nullable Long deviceTime() {
+    return fields.attribution().deviceTime();
   }
 
   /**

@@ -12,7 +12,6 @@ import dev.converge.engine.event.Attribution;
 import dev.converge.engine.event.EventFields;
 import dev.converge.entity.internal.types.EventRecord;
 import dev.converge.entity.internal.types.WireException;
-import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -69,8 +68,7 @@ class EventRecordCodecTest {
         EventRecordCodec.encode(with(EventFields.NONE.attributed(new Attribution(1_000L, "ada"))));
     assertThat(HexFormat.of().formatHex(bytes))
         .endsWith("43010203" + "840d4800000000000003e80e43616461");
-    assertThat(EventRecordCodec.decode(bytes).event("").deviceTime())
-        .isEqualTo(Instant.ofEpochSecond(1));
+    assertThat(EventRecordCodec.decode(bytes).event("").deviceTime()).isEqualTo(1_000);
     assertThat(EventRecordCodec.decode(bytes).event("").onBehalfOf()).isEqualTo("ada");
     assertThat(Erased.of(EventRecordCodec.decode(bytes)).fields().attribution())
         .isEqualTo(Attribution.NONE);

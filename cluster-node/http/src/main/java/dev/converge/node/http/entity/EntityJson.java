@@ -32,6 +32,7 @@ import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.SessionToken;
 import dev.converge.replica.wire.BatchMark;
 import dev.converge.replica.wire.PublicIncarnations;
+import java.time.Instant;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -141,8 +142,9 @@ public final class EntityJson {
     if (event.onBehalfOf() != null) {
       node.put("onBehalfOf", event.onBehalfOf());
     }
-    if (event.deviceTime() != null) {
-      node.put("deviceTime", event.deviceTime().toString());
+    Long deviceTime = event.deviceTime();
+    if (deviceTime != null) {
+      node.put("deviceTime", Instant.ofEpochMilli(deviceTime).toString());
     }
     String batch = BatchMark.nameOf(event);
     if (batch != null) {
