@@ -15,6 +15,13 @@
     <dependency>
       <groupId>dev.converge</groupId>
       <artifactId>converge-node-store</artifactId>
+      <exclusions>
+        <!-- Only for the TLS settings of Pekko's streams, which a node does not use. -->
+        <exclusion>
+          <groupId>com.typesafe</groupId>
+          <artifactId>ssl-config-core_${scala.binary}</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- Only for the address of a broker in the configuration. -->
     <dependency>
