@@ -177,9 +177,11 @@ public final class EntityClient {
    * @param from the position of the first event; a negative one counts from the end
    */
   public CompletionStage<List<HistoryEntry>> events(String id, int from, int limit) {
-    return Later.map(
-        history(id, from, limit),
-        page -> page.path("events").valueStream().map(it -> new HistoryEntry(id, it)).toList());
+    return Later.map(history(id, from, limit), page -> entries(id, page));
+  }
+
+  private static List<HistoryEntry> entries(String id, JsonNode page) {
+    return page.path("events").valueStream().map(it -> new HistoryEntry(id, it)).toList();
   }
 
   /** Works like {@link #events}, with the state after each event. A page has at most 100 events. */
@@ -189,13 +191,7 @@ public final class EntityClient {
             .request("GET", path(id) + "/history", "states=true&from=" + from + "&limit=" + limit)
             .forEntity(id)
             .send(),
-        answer ->
-            answer
-                .body()
-                .path("events")
-                .valueStream()
-                .map(it -> new HistoryEntry(id, it))
-                .toList());
+        answer -> entries(id, answer.body()));
   }
 
   /**

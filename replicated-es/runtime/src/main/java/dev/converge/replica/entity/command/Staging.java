@@ -143,11 +143,6 @@ public final class Staging {
     return live.kind().type().key(live.id());
   }
 
-  /** Returns the first event of the linearizable part; null if this execution has created none. */
-  public @Nullable Dot event() {
-    return event;
-  }
-
   /** Returns the response of a part whose batch is settled, and runs its side effects. */
   @SuppressWarnings("unchecked") // they were noted for this entity
   public <S> EntityAnswer<S> respond(LiveEntity<?, ?, S> live, CommandRequest request) {
