@@ -29,8 +29,6 @@ class TutorialTest {
         "hooks",
         "linearizable",
         "production",
-        "react",
-        "schemas",
         "serialization",
         "store",
         "testing",
@@ -51,6 +49,16 @@ class TutorialTest {
     List<MatchResult> excerpts = EXCERPT.matcher(page).results().toList();
 
     assertThat(excerpts).hasSizeGreaterThanOrEqualTo(3);
+    assertExcerpts(excerpts);
+  }
+
+  @Test
+  void everyCodeBlockOfTheSectionOnReactIsAnExcerpt() throws IOException {
+    String page = Files.readString(DOCS.resolve("browser.md"));
+    String section = page.split("\n## React\n", -1)[1].split("\n## ", -1)[0];
+    List<MatchResult> excerpts = EXCERPT.matcher(section).results().toList();
+
+    assertThat(excerpts).isNotEmpty().hasSameSizeAs(BLOCK.matcher(section).results().toList());
     assertExcerpts(excerpts);
   }
 
