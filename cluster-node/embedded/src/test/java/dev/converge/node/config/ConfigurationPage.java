@@ -6,7 +6,6 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -21,8 +20,7 @@ final class ConfigurationPage {
       A node is configured with a file in HOCON, a superset of JSON. The file needs only the settings that differ from the
       defaults on this page. [`config/local`](../config/local) contains three examples. Keys outside `converge`, such as
       `pekko.loglevel`, are passed through unchanged. Any setting can be overridden with a JVM system property, such as
-      `-Dconverge.http.port=9001`. [Security](configuration-security.md) and
-      [devices and attachments](configuration-devices.md) have their own pages.
+      `-Dconverge.http.port=9001`.
 
       To validate a file without starting a node:
 
@@ -33,26 +31,6 @@ final class ConfigurationPage {
       In the tables, `NAME` is a name that you choose and `[]` is an entry of a list. Sizes are written like `64 KiB`, and
       durations like `500ms`, `10s` or `7d` (`m` means minutes). A duration other than 0 must have a unit.
       A path may start with `~/`.
-      """;
-
-  private static final String SECURITY_HEAD =
-      """
-      # Security settings
-
-      <!-- Generated from reference-converge.conf by ConfigurationPageTest. Do not edit. -->
-
-      [Security](security.md) and [identity providers](identity-providers.md) explain how to use these settings.
-      [Configuration](configuration.md) describes the file format and all other settings.
-      """;
-
-  private static final String DEVICES_HEAD =
-      """
-      # Settings for devices and attachments
-
-      <!-- Generated from reference-converge.conf by ConfigurationPageTest. Do not edit. -->
-
-      [Device fleets](fleets.md) and [attachments](attachments.md) explain how to use these settings.
-      [Configuration](configuration.md) describes the file format and all other settings.
       """;
 
   /** The settings that the loader does not read. */
@@ -122,7 +100,8 @@ final class ConfigurationPage {
               "webhooks.NAME.when",
               "Whether an event is sent once it is final, or as soon as it is stored."),
           Map.entry("webhooks.NAME.authorities", "The CA certificates to trust for the receiver."),
-          Map.entry("documents.NAME.schema", "The [JSON Schema](schemas.md) of the fields."),
+          Map.entry(
+              "documents.NAME.schema", "The [JSON Schema](access-rules.md#schemas) of the fields."),
           Map.entry("documents.NAME.resolver", "How concurrent writes are resolved."),
           Map.entry(
               "documents.NAME.on-delete-update",
@@ -152,37 +131,14 @@ final class ConfigurationPage {
   }
 
   /**
-   * Returns the pages by file name.
+   * Returns the text of {@code docs/configuration.md}.
    *
    * @param reference the text of {@code reference-converge.conf}
    */
-  static Map<String, String> of(String reference, Map<String, KnownKeys.Rule> rules) {
+  static String of(String reference, Map<String, KnownKeys.Rule> rules) {
     ConfigurationPage page = new ConfigurationPage(rules);
     reference.lines().map(String::strip).forEach(page::read);
-    String all = page.text();
-    Pattern security = sectionsOf("security");
-    Pattern devices = sectionsOf("edge|files");
-    return Map.of(
-        "configuration.md",
-        devices.matcher(security.matcher(all).replaceAll("")).replaceAll(""),
-        "configuration-security.md",
-        SECURITY_HEAD + found(security, all),
-        "configuration-devices.md",
-        DEVICES_HEAD + found(devices, all));
-  }
-
-  /** Matches one of the named sections or their subsections, up to the next heading. */
-  private static Pattern sectionsOf(String names) {
-    return Pattern.compile("(?s)\n## `converge\\.(?:" + names + ")[.`].*?(?=\n## )");
-  }
-
-  private static String found(Pattern sections, String page) {
-    String text =
-        String.join("", sections.matcher(page).results().map(MatchResult::group).toList());
-    if (text.isEmpty()) {
-      throw new IllegalStateException("reference-converge.conf has no section like " + sections);
-    }
-    return text;
+    return page.text();
   }
 
   private String at(String key) {
@@ -266,7 +222,7 @@ final class ConfigurationPage {
     return text.replace("<", "&lt;")
         .replace("|", "\\|")
         .replace("*", "\\*")
-        .replaceAll("docs/([a-z-]+\\.md)", "[$1]($1)");
+        .replaceAll("docs/([a-z-]+\\.md)(#[a-z0-9-]+)?", "[$1]($1$2)");
   }
 
   private String text() {
