@@ -80,5 +80,6 @@ for (const [path, url] of urls) {
     write(url, `${head}\n\n${FILES.includes(path) ? source(path) : listing(path)}\n`);
   }
 }
+cpSync(join(TARGET, 'cli-options.md'), join(PAGES, 'docs', 'cli-options.md'));
 // Debian's javadoc links its scripts instead of copying them.
 cpSync(join(TARGET, 'api'), join(PAGES, 'public/api'), { recursive: true, dereference: true });

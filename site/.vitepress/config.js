@@ -54,6 +54,7 @@ export default {
       { text: 'Get started', link: '/docs/first-entity' },
       { text: 'Manual', link: '/docs/' },
       { text: 'Examples', link: '/examples/' },
+      { text: 'CLI options', link: '/docs/cli-options' },
       { text: 'Java API', link: '/api/index.html', target: '_self' },
     ],
     sidebar: sidebar(),

@@ -16,26 +16,23 @@ import picocli.CommandLine.Model.CommandSpec;
  * page with {@code -Dconverge.docs=write}.
  */
 class CliReferenceTest {
-  private static final Path DOCS = Path.of("../../docs");
+  private static final Path PAGE = Path.of("../../docs/cli.md");
 
   private final CommandLine line = Main.commandLine(Main.class, RestartingNode::start);
 
   @Test
-  void thePagesMatchTheCommands() throws Exception {
-    for (var page : CliReference.pages(line.getCommandSpec()).entrySet()) {
-      Path file = DOCS.resolve(page.getKey());
-      if ("write".equals(System.getProperty("converge.docs"))) {
-        Files.writeString(file, page.getValue());
-      }
-      assertThat(page.getValue()).doesNotContain("${", "%n", "`null`");
-      assertThat(Files.readString(file))
-          .as(
-              "%s is out of date. Regenerate it with: mvn test -pl cluster-node/server -am"
-                  + " -Dtest=CliReferenceTest -Dsurefire.failIfNoSpecifiedTests=false"
-                  + " -Dconverge.docs=write",
-              page.getKey())
-          .isEqualTo(page.getValue());
+  void thePageMatchesTheCommands() throws Exception {
+    String page = CliReference.of(line.getCommandSpec());
+    if ("write".equals(System.getProperty("converge.docs"))) {
+      Files.writeString(PAGE, page);
     }
+    assertThat(page).doesNotContain("${", "%n", "`null`");
+    assertThat(Files.readString(PAGE))
+        .as(
+            "docs/cli.md is out of date. Regenerate it with: mvn test -pl cluster-node/server -am"
+                + " -Dtest=CliReferenceTest -Dsurefire.failIfNoSpecifiedTests=false"
+                + " -Dconverge.docs=write")
+        .isEqualTo(page);
   }
 
   @Test
