@@ -19,7 +19,8 @@ class TutorialTest {
   private static final Pattern EXCERPT =
       Pattern.compile("\\]\\(([^)]+)\\):\n\n```\\w+\n(.*?)```", Pattern.DOTALL);
 
-  private static final Pattern BLOCK = Pattern.compile("```(?!sh |text)\\w+");
+  /** {@code LoadBalancer} runs the blocks for nginx and HAProxy. */
+  private static final Pattern BLOCK = Pattern.compile("```(?!sh |text|nginx|haproxy)\\w+");
 
   @ParameterizedTest
   @ValueSource(

@@ -64,7 +64,7 @@ final class LoadBalancer implements AutoCloseable {
 
   /** Returns the manual's configuration for a program. */
   static String fromManual(String program) throws IOException {
-    String manual = Files.readString(Path.of("../../docs/load-balancers.md"));
+    String manual = Files.readString(Path.of("../../docs/production.md"));
     return manual.split("```" + program + "\n")[1].split("```")[0];
   }
 

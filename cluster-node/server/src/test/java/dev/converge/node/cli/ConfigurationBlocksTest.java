@@ -38,13 +38,12 @@ class ConfigurationBlocksTest {
   /** The blocks that another test or script reads from their page, by page and label. */
   private static final Set<String> ELSEWHERE =
       Set.of(
-          "load-balancers nginx", // LoadBalancer
-          "load-balancers haproxy", // LoadBalancer
+          "production nginx", // LoadBalancer
+          "production haproxy", // LoadBalancer
           "postgresql ini", // PgBouncer
           "kafka properties", // Connect
           "projections hocon", // ReadJournalTest
           "first-entity xml", // .ci/guides
-          "install xml", // .ci/guides
           "spring-boot xml", // .ci/guides
           "spring-boot yaml"); // .ci/guides
 
