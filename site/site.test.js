@@ -98,11 +98,11 @@ for (const [screen, viewport] of Object.entries(SCREENS)) {
 
     await page.getByRole('button', { name: 'Search' }).click();
     await page.getByRole('searchbox').fill('web console');
-    const result = page.locator('.result[href$="console.html#the-web-console"]');
+    const result = page.locator('.result[href$="monitoring.html#the-web-console"]');
     await result.waitFor();
     await shoot('search');
     await result.click();
-    await page.getByRole('heading', { level: 1, name: 'Web console' }).waitFor();
+    await page.getByRole('heading', { level: 2, name: 'Web console' }).waitFor();
     await page.waitForFunction(() => [...document.images].every((image) => image.complete && image.naturalWidth));
     await shoot('pictures');
 

@@ -46,10 +46,11 @@ class AlertsTest {
   @Test
   void everyKindOfAlarmIsInTheManual() throws Exception {
     String manual = Files.readString(Path.of("../../docs/monitoring.md"));
-    String tables = manual.substring(manual.indexOf("## Alarms"), manual.indexOf("## Metrics"));
+    String causes = manual.substring(manual.indexOf("## Health"), manual.indexOf("## Metrics"));
+    String remedies = Files.readString(Path.of("../../docs/troubleshooting.md"));
     assertThat(Alarms.kinds())
         .hasSizeGreaterThan(30)
-        .allSatisfy(kind -> assertThat(tables).contains("`" + kind + "`"));
+        .allSatisfy(kind -> assertThat(causes + remedies).contains("`" + kind + "`"));
   }
 
   @Test
