@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What docs/postgresql-recovery.md does with the old primary after a failover. */
+/** What docs/postgresql.md does with the old primary after a failover. */
 @Tag("integration")
 class OldPrimaryTest {
   private static final String LOANS = "converge.documents.loan {}";
@@ -22,7 +22,7 @@ class OldPrimaryTest {
   /** Returns the runbook's lines that start with a string. */
   private static List<String> runbook(String start) throws IOException {
     List<String> lines =
-        Files.readAllLines(Path.of("../docs/postgresql-recovery.md")).stream()
+        Files.readAllLines(Path.of("../docs/postgresql.md")).stream()
             .map(String::strip)
             .filter(line -> line.startsWith(start))
             .toList();

@@ -25,10 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Servers that come back with fewer commits, and the commands of docs/postgresql-recovery.md. */
+/** Servers that come back with fewer commits, and the commands of docs/postgresql.md. */
 @Tag("integration")
 class RecoveryRunbookTest {
-  private static final String RUNBOOK = "../docs/postgresql-recovery.md";
+  private static final String RUNBOOK = "../docs/postgresql.md";
   private static final String LOST = "acknowledged commits, detected at";
 
   @TempDir Path folder;
