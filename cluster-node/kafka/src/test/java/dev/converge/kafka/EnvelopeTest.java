@@ -51,7 +51,7 @@ class EnvelopeTest {
   @Test
   void the_example_of_the_manual_is_the_first_vector() throws IOException {
     String example =
-        Files.readString(Path.of("../../docs/cloudevents.md")).split("```json")[1].split("```")[0];
+        Files.readString(Path.of("../../docs/hooks.md")).split("```json")[1].split("```")[0];
     assertThat(Json.read(example.getBytes(UTF_8)))
         .isEqualTo(vectors().findFirst().orElseThrow().getPayload().path("envelope"));
   }

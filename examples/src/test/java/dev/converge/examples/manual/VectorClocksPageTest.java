@@ -8,7 +8,7 @@ import dev.converge.examples.manual.Seats.Hold;
 import dev.converge.pekko.EntityTestKit;
 import org.junit.jupiter.api.Test;
 
-/** The examples of {@code docs/vector-clocks.md}. */
+/** The vector clocks of {@code docs/how-it-works.md}. */
 class VectorClocksPageTest {
   @Test
   void clocksTellConcurrentWritesFromConsecutiveOnes() {

@@ -27,20 +27,29 @@ class TutorialTest {
       strings = {
         "access-rules",
         "attachments",
-        "hooks",
-        "linearizable",
+        "first-application",
         "production",
         "serialization",
         "store",
         "testing",
-        "timers",
-        "vector-clocks"
+        "timers"
       })
   void everyCodeBlockIsAnExcerptOfTheFileThatItNames(String name) throws IOException {
     String page = Files.readString(DOCS.resolve(name + ".md"));
     List<MatchResult> excerpts = EXCERPT.matcher(page).results().toList();
 
     assertThat(excerpts).isNotEmpty().hasSameSizeAs(BLOCK.matcher(page).results().toList());
+    assertExcerpts(excerpts);
+  }
+
+  /** Other tests check the configuration and the JSON of these pages. */
+  @ParameterizedTest
+  @ValueSource(strings = {"hooks", "how-it-works", "linearizable"})
+  void everyJavaBlockIsAnExcerpt(String name) throws IOException {
+    String page = Files.readString(DOCS.resolve(name + ".md"));
+    List<MatchResult> excerpts = EXCERPT.matcher(page).results().toList();
+
+    assertThat(excerpts).isNotEmpty().hasSize(page.split("```java\n", -1).length - 1);
     assertExcerpts(excerpts);
   }
 

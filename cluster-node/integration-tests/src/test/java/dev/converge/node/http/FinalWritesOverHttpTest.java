@@ -43,7 +43,7 @@ class FinalWritesOverHttpTest {
   @BeforeAll
   void start(@TempDir Path folder) throws Exception {
     this.folder = folder;
-    node = new RuledNode(folder, Manual.blocks("final-writes", "hocon").get(0) + MEMBERS);
+    node = new RuledNode(folder, Manual.blocks("linearizable", "hocon").get(0) + MEMBERS);
     ada = node.member("ada", "all", "write");
     bob = node.member("bob", "all", "write");
   }

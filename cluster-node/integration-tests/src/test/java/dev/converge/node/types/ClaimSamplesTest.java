@@ -11,19 +11,16 @@ import dev.converge.node.entity.ClaimType;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
-import dev.converge.node.testing.Manual;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Java samples of docs/final-writes.md. */
+/** The claims of docs/linearizable.md, whose excerpts {@code TutorialTest} compares. */
 class ClaimSamplesTest {
   private static final EntityType<Named, Named, Names> ACCOUNT =
       EntityType.<Named, Named, Names>of("account", Account::new)
@@ -91,13 +88,5 @@ class ClaimSamplesTest {
       await("the release of the old name").until(() -> takes(node, "ada", "b/2"));
       assertThat(takes(node, "eve", "b/3")).isFalse();
     }
-  }
-
-  @Test
-  void thePageShowsThisCode() throws IOException {
-    assertThat(
-            Files.readString(
-                Path.of("src/test/java/dev/converge/node/types/ClaimSamplesTest.java")))
-        .containsIgnoringWhitespaces(Manual.blocks("final-writes", "java").toArray(String[]::new));
   }
 }
