@@ -196,7 +196,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The database of {{ $labels.instance }} has, or may have, lost acknowledged commits {{ $value | humanizeDuration }} ago"
-          runbook: docs/postgresql-recovery.md#the-alarm-for-lost-commits
+          runbook: docs/postgresql.md#the-alarm-for-lost-commits
       - alert: ConvergeFinalityHeldBack
         expr: converge_finality_lag_seconds > 300
         for: 5m

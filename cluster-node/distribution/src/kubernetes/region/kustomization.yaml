@@ -1,4 +1,4 @@
-# A region of three workers with TLS and tokens. docs/region-operations.md explains how to create the three secrets.
+# A region of three workers with TLS and tokens. docs/regions.md#operating-a-region explains how to create the three secrets.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: converge

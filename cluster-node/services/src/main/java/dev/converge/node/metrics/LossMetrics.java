@@ -39,7 +39,7 @@ final class LossMetrics {
     String detail =
         "acknowledged writes may be missing from the database, as detected at "
             + Instant.ofEpochMilli(detected)
-            + "; keep any files that were replaced or moved, such as an old primary's data, and see postgresql-recovery.md";
+            + "; keep any files that were replaced or moved, such as an old primary's data, and see docs/postgresql.md#the-alarm-for-lost-commits";
     return List.of(new StuckWork.Alarm(AlarmKind.LOST_COMMITS, null, detail));
   }
 }

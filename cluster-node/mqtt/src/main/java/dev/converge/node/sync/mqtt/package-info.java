@@ -1,5 +1,5 @@
 /**
- * The gateway as a client of an MQTT 5 broker; see {@code docs/mqtt.md}.
+ * The gateway as a client of an MQTT 5 broker; see {@code docs/telemetry.md#mqtt}.
  *
  * <p>This package is internal.
  */

@@ -155,7 +155,7 @@ public final class LostLogs {
 
   /** Names only the minute, so that the notes of partitions are equal and take one line. */
   private static String describe(Loss loss) {
-    return "the database of %s %s acknowledged commits, detected at %s; see postgresql-recovery.md"
+    return "the database of %s %s acknowledged commits, detected at %s; see docs/postgresql.md#the-alarm-for-lost-commits"
         .formatted(
             loss.replica().name(),
             loss.isCertain() ? "has lost" : "may have lost",

@@ -65,7 +65,7 @@ function Console({ visit }) {
       'footer',
       { class: 'row small muted' },
       `Served by ${server}`,
-      manualLink('console.html', 'Manual'),
+      manualLink('monitoring.html#the-web-console', 'Manual'),
       h('a', { href: '/metrics' }, 'Metrics'),
       h('a', { href: '/v1/openapi.json' }, 'OpenAPI'),
     ),

@@ -21,7 +21,7 @@ const ALARMS = {
   'too-late': ['received late events ordered before final ones', 'troubleshooting.html#replicas-diverge'],
   parked: ['has events with a newer schema version', 'changing-types.html#events'],
   'journal-growing': ['The journal is growing', 'troubleshooting.html#the-journal-keeps-growing'],
-  'lost-commits': ['Acknowledged writes may be missing', 'postgresql-recovery.html#the-alarm-for-lost-commits'],
+  'lost-commits': ['Acknowledged writes may be missing', 'postgresql.html#the-alarm-for-lost-commits'],
   'foreign-peer': [
     'A peer belongs to another replica set',
     'troubleshooting.html#a-peer-belongs-to-another-replica-set',
@@ -158,7 +158,7 @@ export const suspensionOf = (name, nodes) =>
 function* ofLink({ a, b, state, waiting }) {
   const title = `The link between ${a} and ${b} is ${state}`;
   const detail = waiting.map(({ from, to, rows }) => `${to} is ${count(rows, 'row')} behind ${from}.`).join(' ');
-  if (state === 'cut') yield warning(title, detail, 'console.html#simulate-a-partition');
+  if (state === 'cut') yield warning(title, detail, 'monitoring.html#the-web-console');
   if (state === 'down') yield fault(title, detail, 'troubleshooting.html#nodes-are-unreachable');
 }
 
@@ -184,8 +184,8 @@ export function findingsOf(nodes, links, now, laggingSince) {
     ...nodes.flatMap(({ name, error, isDenied }) => {
       if (!error) return [];
       return isDenied
-        ? warning(`Your role is insufficient to inspect ${name}`, error, 'console.html#your-role-is-insufficient')
-        : fault(`${name} is not responding`, error, 'console.html#a-node-does-not-respond');
+        ? warning(`Your role is insufficient to inspect ${name}`, error, 'monitoring.html#limits-of-the-console')
+        : fault(`${name} is not responding`, error, 'monitoring.html#limits-of-the-console');
     }),
     ...nodes.flatMap(({ name, status }) => (status ? [...ofNode(name, status, now)] : [])),
     ...nodes.flatMap(({ name }) => {

@@ -90,7 +90,7 @@ export function HealthPage() {
     panel(
       'nodes',
       `${kind}s`,
-      manualLink('console.html#terms', 'Column definitions'),
+      manualLink('monitoring.html#the-web-console', 'Column definitions'),
       table(
         [kind, 'Status', 'Phase', 'Finality lag', 'Waiting for', 'Log rows', 'Keys'],
         nodes.map((node) => ({ key: node.name, cells: nodeCells(node, links, nodes) })),
