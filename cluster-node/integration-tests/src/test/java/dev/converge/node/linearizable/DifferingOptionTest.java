@@ -157,8 +157,9 @@ class DifferingOptionTest {
     for (int node = 1; node <= 3; node++) {
       awaitAlarms(node);
       add(node);
+      // Without the option, the next write could be concurrent, and then would not fit.
+      cluster.awaitConverged();
     }
-    cluster.awaitConverged();
     var account = cluster.node(1).entities().get(account(1), "a");
     assertThat(done(account.get(ReadLevel.linearizable(), Waits.LIMIT)).state().balance())
         .isEqualTo(4);
