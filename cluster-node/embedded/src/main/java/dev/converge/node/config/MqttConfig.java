@@ -8,7 +8,8 @@ import java.util.Optional;
 /**
  * The MQTT broker through which a node serves devices. Immutable.
  *
- * @param url {@code mqtt[s]://host[:port][/prefix]}; see {@code docs/telemetry.md#mqtt} for its options
+ * @param url {@code mqtt[s]://host[:port][/prefix]}; see {@code docs/telemetry.md#mqtt} for its
+ *     options
  * @param user the node's user name on the broker; empty to use the one in the URL, if any
  * @param password the password of {@code user}
  * @param authorities a PEM file with the CA certificates that verify the broker; empty to use the

@@ -24,16 +24,16 @@ import picocli.CommandLine.Option;
 
 /**
  * Runs two temporary nodes and sends them requests, so that the JVM loads the classes that a node
- * needs. The {@code converge} script makes the JVM write them to a class data archive on exit, and
- * starts nodes faster with that archive. It is an ahead-of-time cache, which also keeps the
- * profiles of the code that the training has run.
+ * needs. The {@code converge} script makes the JVM write them to an ahead-of-time cache on exit,
+ * and starts nodes faster with it. The cache also keeps the profiles of the code that the training
+ * has run.
  */
 @Command(
     name = "prepare",
     description = {
-      "Create a class data archive for faster startup.",
+      "Create an ahead-of-time cache for faster startup.",
       "Run it once after installing or upgrading Converge or Java. Nodes also start"
-          + " without the archive."
+          + " without the cache."
     },
     mixinStandardHelpOptions = true)
 final class PrepareCommand implements Callable<Integer> {

@@ -168,7 +168,7 @@ class ConvergeScriptTest {
   void aCheckoutPreparesOnceForEachBuildAndOnlyToStartNodes() throws Exception {
     Map<String, String> building = Map.of("CONVERGE_BUILD", "");
     Path target = home.resolve("cluster-node/server/target");
-    String preparing = "Creating a class data archive";
+    String preparing = "Creating an ahead-of-time cache";
 
     assertThat(run(25, building, "status")).doesNotContain(preparing);
     assertThat(run(25, building, "local")).contains(preparing, "Main local");

@@ -12,7 +12,10 @@ import java.net.URLEncoder;
 import java.time.Instant;
 import java.util.Locale;
 
-/** The envelope of {@code docs/hooks.md#the-cloudevents-envelope}, which the Kafka connector also produces. Pure. */
+/**
+ * The envelope of {@code docs/hooks.md#the-cloudevents-envelope}, which the Kafka connector also
+ * produces. Pure.
+ */
 final class CloudEvents {
   static final String CONTENT_TYPE = "application/cloudevents+json; charset=utf-8";
 

@@ -72,7 +72,7 @@ final class Checkout {
     return isBuilt() && !(mayBuild() && (isStale() || isUnprepared()));
   }
 
-  /** Returns the directory of the server's jar and the class data archives. */
+  /** Returns the directory of the server's jar and the ahead-of-time caches. */
   Path target() {
     return target;
   }
@@ -234,7 +234,7 @@ final class Checkout {
         delete(new File(file, name));
       }
     }
-    // Windows deletes no read-only file, such as a class data archive.
+    // Windows deletes no read-only file, such as an ahead-of-time cache.
     return file.delete() || !file.exists() || (file.setWritable(true) && file.delete());
   }
 
@@ -258,9 +258,9 @@ final class Checkout {
     return last;
   }
 
-  /** Nodes also start without the archive, so a failure is ignored, and not repeated. */
+  /** Nodes also start without the cache, so a failure is ignored, and not repeated. */
   private void prepare() throws IOException, InterruptedException {
-    System.err.println("Creating a class data archive for faster startup.");
+    System.err.println("Creating an ahead-of-time cache for faster startup.");
     ProcessBuilder builder =
         new ProcessBuilder(root.resolve("converge").toString(), "prepare", "--training", "0");
     builder.environment().put("CONVERGE_BUILD", "never");

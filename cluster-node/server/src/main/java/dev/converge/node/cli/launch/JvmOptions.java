@@ -17,10 +17,10 @@ public record JvmOptions(int version, String chosen) {
   public static final List<String> VARIABLES =
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
-  /** The option, up to the path, that reads a class data archive. */
+  /** The option, up to the path, that reads an ahead-of-time cache. */
   public static final String READ_ARCHIVE = "-XX:AOTCache=";
 
-  /** The option, up to the path, that writes a class data archive on exit. */
+  /** The option, up to the path, that writes an ahead-of-time cache on exit. */
   static final String WRITE_ARCHIVE = "-XX:AOTCacheOutput=";
 
   /**

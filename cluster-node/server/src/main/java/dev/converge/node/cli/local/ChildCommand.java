@@ -96,7 +96,9 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
     return options;
   }
 
-  /** Returns the options that use a class data archive, unless the user's options rule that out. */
+  /**
+   * Returns the options that use an ahead-of-time cache, unless the user's options rule that out.
+   */
   List<String> sharing(String inherited, String archive) {
     if (jvm(Runtime.version().feature(), inherited).choosesSharing()) {
       return List.of();
