@@ -3,8 +3,6 @@ package dev.converge.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -217,7 +215,7 @@ public final class EntityClient {
   }
 
   private CompletionStage<Entity> past(String id, String parameter, String value) {
-    String query = parameter + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8);
+    String query = parameter + "=" + Transport.segment(value);
     return seen(transport.request("GET", path(id) + "/past", query).forEntity(id));
   }
 

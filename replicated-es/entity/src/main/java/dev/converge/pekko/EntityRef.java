@@ -120,9 +120,7 @@ public interface EntityRef<C, E, S> {
    * at most 100 events, and fewer if they or the states are large; continue at {@link
    * HistoryPage#next}.
    */
-  default CompletionStage<HistoryWithStates<E, S>> historyWithStates(int from, int limit) {
-    throw withoutPast();
-  }
+  CompletionStage<HistoryWithStates<E, S>> historyWithStates(int from, int limit);
 
   /**
    * Returns the local replica's state after all events up to a time, including that millisecond.
@@ -131,9 +129,7 @@ public interface EntityRef<C, E, S> {
    * @return the response, which is final only if no further event can get that time or an earlier
    *     one. Fails with {@link HistoryCompactedException} if later events have been compacted
    */
-  default CompletionStage<EntityAnswer<S>> stateAt(Instant time) {
-    throw withoutPast();
-  }
+  CompletionStage<EntityAnswer<S>> stateAt(Instant time);
 
   /**
    * Returns the local replica's state after an event and all that precede it in the history.
@@ -141,13 +137,7 @@ public interface EntityRef<C, E, S> {
    * @return the response, which is final if the event is; empty if this replica has no such event.
    *     Fails with {@link HistoryCompactedException} if the event has been compacted
    */
-  default CompletionStage<Optional<EntityAnswer<S>>> stateAfter(Dot event) {
-    throw withoutPast();
-  }
-
-  private UnsupportedOperationException withoutPast() {
-    return new UnsupportedOperationException(getClass().getName() + " does not keep past states");
-  }
+  CompletionStage<Optional<EntityAnswer<S>>> stateAfter(Dot event);
 
   /**
    * Completes once an event is final.

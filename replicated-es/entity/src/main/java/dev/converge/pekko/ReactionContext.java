@@ -57,10 +57,7 @@ public interface ReactionContext<S> {
    * @param step 1 to 64 characters of {@code [A-Za-z0-9._-]}
    * @throws IllegalArgumentException if this call has sent the entity another command in this step
    */
-  default <C, T> CompletionStage<T> run(
-      String step, EntityType<C, ?, T> type, String id, C command) {
-    throw unsupported("steps");
-  }
+  <C, T> CompletionStage<T> run(String step, EntityType<C, ?, T> type, String id, C command);
 
   /**
    * Runs a batch once, and waits until a majority of the replicas has its events. The batch must
@@ -72,18 +69,13 @@ public interface ReactionContext<S> {
    *     entities
    * @throws IllegalArgumentException if the batch has no command for this entity
    */
-  default <R> CompletionStage<R> run(String step, CommandBatch<R> batch) {
-    throw unsupported("batches");
-  }
+  <R> CompletionStage<R> run(String step, CommandBatch<R> batch);
 
   /**
    * Works like {@link #run(String, CommandBatch)}, but once for the entity of one of the batch's
    * parts. The same step for another entity is another batch.
    */
-  default <R> CompletionStage<R> run(
-      String step, CommandBatch<R> batch, CommandBatch.Member<?, ?> onceFor) {
-    throw unsupported("batches");
-  }
+  <R> CompletionStage<R> run(String step, CommandBatch<R> batch, CommandBatch.Member<?, ?> onceFor);
 
   /**
    * Reads an entity's present state from a majority of the replicas or, if its type is
@@ -91,20 +83,11 @@ public interface ReactionContext<S> {
    * call has sent, even if it has not waited for them. It waits for the reactions to earlier events
    * as a command does. A retry can read a later state.
    */
-  default <T> CompletionStage<T> get(EntityType<?, ?, T> type, String id) {
-    throw unsupported("reads");
-  }
+  <T> CompletionStage<T> get(EntityType<?, ?, T> type, String id);
 
   /**
    * Returns a page of a secondary index, once that includes all events of this node, and so the
    * event of this call and the commands that it has sent. A retry can find other entities.
    */
-  default <P> CompletionStage<P> find(EntityType<?, ?, ?> type, EntityQuery<P> query) {
-    throw unsupported("queries");
-  }
-
-  private UnsupportedOperationException unsupported(String what) {
-    return new UnsupportedOperationException(
-        getClass().getName() + " has no " + what + "; use ReactionTestKit or ClusterTestKit");
-  }
+  <P> CompletionStage<P> find(EntityType<?, ?, ?> type, EntityQuery<P> query);
 }

@@ -13,6 +13,7 @@ import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Erasure;
+import dev.converge.pekko.HistoryWithStates;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RepairReport;
@@ -182,6 +183,16 @@ public final class FakeEntities implements EntityHost {
     @Override
     public CompletionStage<EntityAnswer<S>> stateAt(Instant time) {
       return get();
+    }
+
+    @Override
+    public CompletionStage<HistoryWithStates<E, S>> historyWithStates(int from, int limit) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<Optional<EntityAnswer<S>>> stateAfter(Dot event) {
+      throw new UnsupportedOperationException();
     }
 
     @Override

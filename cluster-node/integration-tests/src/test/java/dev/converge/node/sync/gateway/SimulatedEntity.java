@@ -16,6 +16,7 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.HistoryWithStates;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RequestReusedException;
@@ -25,6 +26,7 @@ import dev.converge.pekko.batch.BatchRefusedException;
 import dev.converge.replica.entity.LocalBatch;
 import dev.converge.replica.wire.BatchMark;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -224,6 +226,22 @@ final class SimulatedEntity implements EntityRef<Tag, Tag, List<String>> {
 
   @Override
   public CompletionStage<HistoryPage<Tag>> history(int from, int limit) {
+    throw unasked();
+  }
+
+  @Override
+  public CompletionStage<HistoryWithStates<Tag, List<String>>> historyWithStates(
+      int from, int limit) {
+    throw unasked();
+  }
+
+  @Override
+  public CompletionStage<EntityAnswer<List<String>>> stateAt(Instant time) {
+    throw unasked();
+  }
+
+  @Override
+  public CompletionStage<Optional<EntityAnswer<List<String>>>> stateAfter(Dot event) {
     throw unasked();
   }
 
