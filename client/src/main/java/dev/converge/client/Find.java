@@ -2,8 +2,10 @@ package dev.converge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.time.temporal.TemporalAccessor;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -13,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * A query for entities: over a secondary index, or over all ids. Immutable.
  *
  * <p>An index query fixes the leading columns with {@link #equal}, and can limit the next column to
- * a range. A value is a string, number, boolean, enum, {@code java.time} date or time, scalar
- * {@link JsonNode}, or null. Other values cause an {@link IllegalArgumentException}. The string
- * {@code "7"} does not equal the number 7.
+ * a range. {@link #where} adds conditions on any column. A value is a string, number, boolean,
+ * enum, {@code java.time} date or time, scalar {@link JsonNode}, or null. Other values cause an
+ * {@link IllegalArgumentException}. The string {@code "7"} does not equal the number 7.
  *
  * <pre>{@code
  * client.entities("order").find(Find.by("by-customer").equal("c7").descending().limit(20));
@@ -23,9 +25,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Find {
   private final Map<String, String> parameters;
+  private final ObjectNode conditions;
   private final Read read;
 
-  private Find(Map<String, String> parameters, Read read) {
+  private Find(Map<String, String> parameters, ObjectNode conditions, Read read) {
+    this.conditions = conditions;
     this.parameters = parameters;
     this.read = read;
   }
@@ -37,13 +41,45 @@ public final class Find {
 
   /** Selects all entities in the order of their ids. Needs no index. */
   public static Find all() {
-    return new Find(Map.of("states", "true"), Read.SESSION);
+    return new Find(Map.of("states", "true"), Json.MAPPER.createObjectNode(), Read.SESSION);
   }
 
-  /** Requires a value in the next column of the index. Call it once for each leading column. */
+  /**
+   * Requires a value, or one of a {@link Collection} of values, in the next column of the index.
+   * Call it once for each leading column.
+   */
   public Find equal(@Nullable Object value) {
     String earlier = parameters.get("equal");
-    return with("equal", earlier == null ? json(value) : earlier + "," + json(value));
+    return with("equal", (earlier == null ? "" : earlier + ",") + alternatives(value));
+  }
+
+  /**
+   * Adds a condition on any column of the index, such as {@code where("fields.total", ">=", 100)}.
+   * Each column can have each operator once.
+   *
+   * @param column its path, as the index declares it
+   * @param operator {@code =}, {@code !=}, {@code <}, {@code <=}, {@code >} or {@code >=}
+   * @param value for {@code =} and {@code !=} also a {@link Collection}: one of, or none of
+   */
+  public Find where(String column, String operator, @Nullable Object value) {
+    ObjectNode all = conditions.deepCopy();
+    if (all.withObjectProperty(column).replace(operator, alternatives(value)) != null) {
+      throw new IllegalArgumentException(
+          "column '"
+              + column
+              + "' already has a condition with "
+              + operator
+              + "; for several values, pass one collection");
+    }
+    return new Find(with("where", all.toString()).parameters, all, read);
+  }
+
+  /**
+   * Sorts by any column of the index. If that takes more than 100,000 entries of a partition, the
+   * query fails and names the index to add.
+   */
+  public Find sortBy(String column) {
+    return with("sort", column);
   }
 
   /**
@@ -118,7 +154,7 @@ public final class Find {
    * reject the other levels.
    */
   public Find read(Read level) {
-    return new Find(parameters, level);
+    return new Find(parameters, conditions, level);
   }
 
   Read level() {
@@ -129,7 +165,12 @@ public final class Find {
   Find counting() {
     // Without an index, states=true leaves deleted documents out of the count, as out of the pages.
     Find counted = parameters.containsKey("index") ? withoutStates() : this;
-    return counted.without("limit").without("after").without("order").with("count", "true");
+    return counted
+        .without("limit")
+        .without("after")
+        .without("order")
+        .without("sort")
+        .with("count", "true");
   }
 
   Find grouping(int columns) {
@@ -146,16 +187,26 @@ public final class Find {
   private Find with(String name, String value) {
     Map<String, String> changed = new LinkedHashMap<>(parameters);
     changed.put(name, value);
-    return new Find(changed, read);
+    return new Find(changed, conditions, read);
   }
 
   private Find without(String name) {
     Map<String, String> changed = new LinkedHashMap<>(parameters);
     changed.remove(name);
-    return new Find(changed, read);
+    return new Find(changed, conditions, read);
+  }
+
+  private static JsonNode alternatives(@Nullable Object value) {
+    return value instanceof Collection<?> values
+        ? Json.MAPPER.createArrayNode().addAll(values.stream().map(Find::scalar).toList())
+        : scalar(value);
   }
 
   private static String json(@Nullable Object value) {
+    return scalar(value).toString();
+  }
+
+  private static JsonNode scalar(@Nullable Object value) {
     JsonNode node;
     if (value == null) {
       node = NullNode.getInstance();
@@ -171,7 +222,7 @@ public final class Find {
           "an index value must be a string, a finite number, a boolean, a time or null, not "
               + value);
     }
-    return node.toString();
+    return node;
   }
 
   @Override

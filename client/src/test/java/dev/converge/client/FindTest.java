@@ -74,7 +74,7 @@ class FindTest {
 
   @Test
   void valuesThatNoIndexHoldsAreRejected() {
-    for (Object value : List.<Object>of(List.of(1), Map.of("a", 1), Double.NaN)) {
+    for (Object value : List.<Object>of(List.of(List.of(1)), Map.of("a", 1), Double.NaN)) {
       assertThatThrownBy(() -> Find.by("i").equal(value))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("an index value must be");

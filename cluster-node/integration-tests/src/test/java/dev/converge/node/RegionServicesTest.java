@@ -219,6 +219,19 @@ class RegionServicesTest {
         assertThat(first.path("ids")).map(JsonNode::asText).isEqualTo(ids.subList(0, 3));
         assertThat(rest.path("ids")).map(JsonNode::asText).isEqualTo(ids.subList(3, visible));
 
+        // The first four have one of these ranks.
+        String some = "job?index=by-rank&prefix=add-&equal=%5B0,0.1,0.2,0.3%5D";
+        assertThat(idsOfPages(worker, token, "/v1/entities/" + some + "&order=desc"))
+            .isEqualTo(ids.subList(0, 4).reversed());
+        assertThat(
+                Json.read(get(uri, token, "/v1/entities/" + some + "&count=true"))
+                    .path("count")
+                    .asInt())
+            .isEqualTo(4);
+        assertThat(
+                Json.read(get(uri, token, "/v1/aggregates/" + some)).at("/groups/0/sum").asText())
+            .isEqualTo("0.6");
+
         String sums = "/v1/aggregates/job?index=by-rank&prefix=add-";
         assertThat(Json.read(get(uri, token, sums)).at("/groups/0/sum").asText())
             .isEqualTo(visible == 5 ? "21" : "34.8");

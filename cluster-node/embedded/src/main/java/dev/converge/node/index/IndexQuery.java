@@ -1,11 +1,14 @@
 package dev.converge.node.index;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.internal.InternalApi;
 import dev.converge.node.config.internal.IndexColumn;
+import dev.converge.node.index.internal.IndexCondition;
 import dev.converge.node.index.internal.IndexKeys;
+import dev.converge.node.index.internal.IndexSelection;
 import dev.converge.node.index.internal.KeyColumns;
 import dev.converge.node.index.internal.KeyRange;
 import dev.converge.node.index.internal.KeyRange.Position;
@@ -17,16 +20,17 @@ import dev.converge.pekko.SessionToken;
 import dev.converge.replica.remote.Wire;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A query of a secondary index: equal values for its leading columns, and optionally a range of the
- * next column. Immutable; each method returns a changed copy, and throws {@link
- * IllegalArgumentException} for an invalid argument.
+ * A query of a secondary index: equal values for its leading columns, optionally a range of the
+ * next column, and {@linkplain #where conditions} on any. Immutable; each method returns a changed
+ * copy, and throws {@link IllegalArgumentException} for an invalid argument.
  *
  * <pre>{@code
  * IndexQuery.by("by-customer").equal("c7").from("2027-01-01").descending().limit(20)
@@ -41,6 +45,9 @@ public final class IndexQuery implements EntityQuery<IndexPage> {
   @InternalApi public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
   private static final int MAX_LIMIT = 1_000;
+  private static final int MAX_VALUES = 1_000;
+  private static final Wire<List<IndexCondition>> CONDITIONS =
+      Wire.of(IndexCondition.class, Wire.BYTES.list().at("values")).list();
 
   /** Starts an addition to an id or to a list of prefixes. No id has it. */
   private static final String EXTRA = "\0";
@@ -63,6 +70,12 @@ public final class IndexQuery implements EntityQuery<IndexPage> {
   private static final class Parts {
     byte[] equal = new byte[0];
     int equalColumns;
+    List<IndexCondition> conditions = List.of();
+    String sortBy = "";
+
+    /** Set by {@link #checkedFor}, and dropped by each change. */
+    @Nullable IndexSelection selection;
+
     @Nullable TextQuery text;
     @Nullable Bound lower;
     @Nullable Bound upper;
@@ -77,6 +90,8 @@ public final class IndexQuery implements EntityQuery<IndexPage> {
     Parts copy() {
       Parts copy = new Parts();
       copy.equal = equal;
+      copy.conditions = conditions;
+      copy.sortBy = sortBy;
       copy.text = text;
       copy.equalColumns = equalColumns;
       copy.lower = lower;
@@ -93,7 +108,17 @@ public final class IndexQuery implements EntityQuery<IndexPage> {
   }
 
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Bound(byte[] value, boolean isInclusive) {}
+  private record Bound(byte[] value, boolean isInclusive) {
+    static List<IndexCondition> conditions(@Nullable Bound bound, String operator) {
+      return bound == null
+          ? List.of()
+          : List.of(
+              new IndexCondition(
+                  IndexCondition.NEXT,
+                  bound.isInclusive ? operator + "=" : operator,
+                  List.of(bound.value)));
+    }
+  }
 
   private IndexQuery(String index, Parts parts) {
     this.index = index;
@@ -111,8 +136,14 @@ public final class IndexQuery implements EntityQuery<IndexPage> {
     return new IndexQuery(index, copy);
   }
 
-  /** Requires the next column to have this value. Call it once for each leading column. */
+  /**
+   * Requires the next column to have this value, or one of a {@link Collection} of values. Call it
+   * once for each leading column.
+   */
   public IndexQuery equal(@Nullable Object value) {
+    if (isList(value) || listedColumns() > 0) {
+      return and(new IndexCondition(IndexCondition.NEXT, "=", columns(value)));
+    }
     return with(copy -> {
       copy.equal = IndexKeys.concat(copy.equal, column(value));
       copy.equalColumns++;
@@ -120,9 +151,67 @@ public final class IndexQuery implements EntityQuery<IndexPage> {
   }
 
   /**
+   * Adds a condition on any column of the index, such as {@code where("fields.total", ">=", 100)}.
+   * A query has at most 1,000 values in all its conditions.
+   *
+   * @param column its path, as the index declares it
+   * @param operator {@code =}, {@code !=}, {@code <}, {@code <=}, {@code >} or {@code >=}
+   * @param value for {@code =} and {@code !=} also a {@link Collection}: one of, or none of
+   */
+  public IndexQuery where(String column, String operator, @Nullable Object value) {
+    return and(new IndexCondition(named(column), operator, columns(value)));
+  }
+
+  /**
+   * Sorts by any column of the index, and ties as in the index. Unless the query gives values for
+   * all columns before it, a page that would read more than 100,000 entries of a partition fails
+   * with an {@link IllegalArgumentException} that names the index to add.
+   */
+  public IndexQuery sortBy(String column) {
+    return with(copy -> copy.sortBy = named(column));
+  }
+
+  private static String named(String column) {
+    if (column.isEmpty()) {
+      throw new IllegalArgumentException("a column of an index query needs its path");
+    }
+    return column;
+  }
+
+  private IndexQuery and(IndexCondition condition) {
+    List<IndexCondition> all =
+        Stream.concat(parts.conditions.stream(), Stream.of(condition)).toList();
+    if (all.stream().mapToInt(it -> Math.max(1, it.values().size())).sum() > MAX_VALUES) {
+      throw new IllegalArgumentException(
+          "the conditions of an index query have more than " + MAX_VALUES + " values; split it");
+    }
+    return with(copy -> copy.conditions = all);
+  }
+
+  /** Returns the number of {@link #equal} columns from the first list on. */
+  private int listedColumns() {
+    return (int)
+        parts.conditions.stream().filter(it -> it.column().equals(IndexCondition.NEXT)).count();
+  }
+
+  private static boolean isList(@Nullable Object value) {
+    return value instanceof Collection || value instanceof ArrayNode;
+  }
+
+  private static List<byte[]> columns(@Nullable Object value) {
+    List<byte[]> values = new ArrayList<>();
+    if (isList(value) && value instanceof Iterable<?> list) {
+      list.forEach(each -> values.add(column(each)));
+    } else {
+      values.add(column(value));
+    }
+    return values;
+  }
+
+  /**
    * Searches a text index, ignoring case and accents. The best matches come first. No character has
    * a special meaning, and a string without a word matches nothing. A search cannot be combined
-   * with equal values, bounds or {@link #descending}.
+   * with values, bounds, conditions or an order.
    *
    * @param text at most 32 words and 1,000 characters
    */
@@ -212,18 +301,30 @@ public final class IndexQuery implements EntityQuery<IndexPage> {
    */
   public IndexQuery checkedFor(List<String> paths) {
     range(paths);
-    return this;
+    List<IndexCondition> conditions = new ArrayList<>(parts.conditions);
+    if (listedColumns() > 0) {
+      conditions.addAll(Bound.conditions(parts.lower, ">"));
+      conditions.addAll(Bound.conditions(parts.upper, "<"));
+    }
+    IndexSelection selection =
+        new IndexSelection(paths, parts.equalColumns, conditions, parts.sortBy, parts.isDescending);
+    if (parts.cursor != null && isSorted() && !selection.canFollow(parts.cursor)) {
+      throw new IllegalArgumentException(
+          "the cursor is not that of this index; pass 'next' of the previous page unchanged");
+    }
+    return with(copy -> copy.selection = selection);
   }
 
   /**
-   * Returns the entries that match, regardless of the cursor.
+   * Returns the range that has the matches, regardless of the cursor and the conditions.
    *
    * @param paths the columns of the index
    * @throws IllegalArgumentException if the query needs more columns
    */
   @InternalApi
   public KeyRange range(List<String> paths) {
-    int needed = parts.equalColumns + (parts.lower == null && parts.upper == null ? 0 : 1);
+    int listed = listedColumns();
+    int needed = parts.equalColumns + listed + (parts.lower == null && parts.upper == null ? 0 : 1);
     if (parts.text != null || IndexColumn.areText(paths)) {
       checkSearch(paths, needed);
       return KeyRange.of(IndexKeys.tag(IndexKeys.TEXT), IndexKeys.tag(0xFF));
@@ -235,8 +336,8 @@ public final class IndexQuery implements EntityQuery<IndexPage> {
               .formatted(needed, index, paths));
     }
     byte[] equal = KeyColumns.asIndexed(parts.equal, paths, 0);
-    Bound lower = asIndexed(parts.lower, paths);
-    Bound upper = asIndexed(parts.upper, paths);
+    Bound lower = listed > 0 ? null : asIndexed(parts.lower, paths);
+    Bound upper = listed > 0 ? null : asIndexed(parts.upper, paths);
     byte[] low =
         upper == null ? IndexKeys.tag(IndexKeys.NULL) : IndexKeys.startOfType(upper.value());
     byte[] high = lower == null ? IndexKeys.tag(0xFF) : IndexKeys.endOfType(lower.value());
@@ -265,7 +366,7 @@ public final class IndexQuery implements EntityQuery<IndexPage> {
           "index '%s' cannot be searched, because it is not a text index; declare one with text(PATH)"
               .formatted(index));
     }
-    if (parts.text == null || conditions > 0 || parts.isDescending) {
+    if (parts.text == null || conditions > 0 || parts.isDescending || selects()) {
       throw new IllegalArgumentException(
           "index '%s' is a text index; query it with a search, and without values, bounds or an order"
               .formatted(index));
@@ -298,13 +399,6 @@ public final class IndexQuery implements EntityQuery<IndexPage> {
         : EXTRA + Integer.toHexString(List.of(index, text.match().name(), text.words()).hashCode());
   }
 
-  /** Returns the part of a range that follows the cursor. */
-  @InternalApi
-  public KeyRange remaining(KeyRange range) {
-    Position cursor = parts.cursor;
-    return cursor == null ? range : range.following(cursor, parts.isDescending);
-  }
-
   @InternalApi
   public String index() {
     return index;
@@ -325,9 +419,21 @@ public final class IndexQuery implements EntityQuery<IndexPage> {
     return parts.isDescending;
   }
 
+  /** Returns whether the query has conditions or a sort column, which 0.7.0 does not know. */
   @InternalApi
-  public Comparator<Position> order() {
-    return parts.isDescending ? Position.ORDER.reversed() : Position.ORDER;
+  public boolean selects() {
+    return !parts.conditions.isEmpty() || isSorted();
+  }
+
+  @InternalApi
+  public boolean isSorted() {
+    return !parts.sortBy.isEmpty();
+  }
+
+  /** Returns the conditions and the order of a query that {@link #checkedFor} has returned. */
+  @InternalApi
+  public IndexSelection selection() {
+    return Objects.requireNonNull(parts.selection, "the query has not been checked for its index");
   }
 
   @InternalApi
@@ -353,6 +459,21 @@ public final class IndexQuery implements EntityQuery<IndexPage> {
   @InternalApi
   public Duration timeout() {
     return Objects.requireNonNullElse(parts.timeout, DEFAULT_TIMEOUT);
+  }
+
+  /** Writes what {@link #writeTo} omits: the conditions and the sort column. */
+  @InternalApi
+  public void writeSelection(BinaryWriter out) {
+    CONDITIONS.write(out, parts.conditions).writeString(parts.sortBy);
+  }
+
+  /** Adds what {@link #writeSelection} wrote. */
+  @InternalApi
+  public IndexQuery readSelection(BinaryReader in) {
+    return with(copy -> {
+      copy.conditions = CONDITIONS.read(in);
+      copy.sortBy = in.readString();
+    });
   }
 
   /** Writes the query for another worker, and returns {@code out}. */

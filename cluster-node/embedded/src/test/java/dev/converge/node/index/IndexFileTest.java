@@ -116,7 +116,9 @@ public class IndexFileTest {
 
   private static List<Position> page(IndexFile file, IndexDefinition index, IndexQuery query)
       throws SQLException {
-    KeyRange range = query.remaining(query.range(index.paths()));
+    KeyRange all = query.range(index.paths());
+    KeyRange range =
+        query.after() == null ? all : all.following(query.after(), query.isDescending());
     int number = file.stored(index).number();
     return file.read(connection ->
         IndexReads.scan(

@@ -11,11 +11,10 @@ import dev.converge.node.index.internal.KeyRange.Position;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The execution of a query among {@link Candidates}. It reads their entries in order where they are
@@ -66,14 +65,11 @@ final class CandidateSearch {
    */
   IndexGroups aggregate(Totals totals) {
     KeyRange remaining = Totals.remaining(query, range);
-    long deadline = System.nanoTime() + query.timeout().toNanos();
+    Runnable onRead = IndexView.until(definition, System.nanoTime() + query.timeout().toNanos());
     visitAll(
         remaining,
         entries -> {
-          if (System.nanoTime() - deadline > 0) {
-            throw IndexView.unavailable(
-                definition, "has too many entries for this query to read them in time");
-          }
+          onRead.run();
           List<Position> entities =
               entries.stream().map(Position::id).distinct().map(Position::any).toList();
           Iterator<Optional<Present>> states = index.states(entities);
@@ -107,9 +103,9 @@ final class CandidateSearch {
     List<Hit> hits = new ArrayList<>();
     Optional<String> cursor = Optional.empty();
     long bytes = 0;
-    KeyRange remaining = query.remaining(range);
+    Position after = query.after();
     while (true) {
-      List<Position> first = first(remaining);
+      List<Position> first = first(after);
       Iterator<Optional<Present>> states = index.states(first);
       for (Position entry : first) {
         Optional<JsonNode> state = checked(entry, states.next());
@@ -127,32 +123,41 @@ final class CandidateSearch {
       if (first.size() <= query.maxHits()) {
         return new IndexPage(hits, Optional.empty(), unreadable);
       }
-      remaining = remaining.following(first.getLast(), query.isDescending());
+      after = first.getLast();
     }
   }
 
-  /** Returns the first entries of a range: those of a page, and one more. */
-  private List<Position> first(KeyRange within) {
-    NavigableSet<Position> first = new TreeSet<>(query.order());
-    Consumer<List<Position>> keep =
-        entries -> {
-          for (Position entry : entries) {
-            first.add(entry);
-            if (first.size() > query.maxHits() + 1) {
-              first.remove(first.last());
-            }
+  /** Returns the first matches after a position: those of a page, and one more. */
+  private List<Position> first(@Nullable Position after) {
+    FirstEntries first =
+        new FirstEntries(definition, query.selection(), after, query.maxHits() + 1);
+    Runnable onRead = IndexView.until(definition, System.nanoTime() + query.timeout().toNanos());
+    first.addAll(
+        range,
+        (rest, limit) -> {
+          onRead.run();
+          Optional<List<Position>> entries = sorted(rest, limit);
+          if (entries.isEmpty()) {
+            lookUpAll(rest, first::add);
           }
-        };
-    sorted(within, query.maxHits() + 1).ifPresentOrElse(keep, () -> lookUpAll(within, keep));
-    return List.copyOf(first);
+          return entries.orElse(List.of()).stream()
+              .sorted(query.isDescending() ? Position.ORDER.reversed() : Position.ORDER)
+              .limit(limit)
+              .toList();
+        });
+    return first.inOrder();
   }
 
-  /** Passes all entries of a range to a visitor, those of one entity in the same batch. */
+  /** Passes all matches in a range to a visitor, those of one entity in the same batch. */
   private void visitAll(KeyRange within, Consumer<List<Position>> visitor) {
+    Consumer<List<Position>> matches =
+        entries ->
+            visitor.accept(
+                entries.stream().filter(it -> query.selection().matches(it.key())).toList());
     // Between two sorted reads, an entity could move and be counted twice.
     sorted(within, IDS_AT_ONCE)
         .filter(entries -> entries.size() < IDS_AT_ONCE)
-        .ifPresentOrElse(visitor, () -> lookUpAll(within, visitor));
+        .ifPresentOrElse(matches, () -> lookUpAll(within, matches));
   }
 
   /** Returns at least the first entries of a range, unless each candidate must be looked up. */

@@ -14,7 +14,7 @@ record Found(IndexView view, Position entry) {
   record Present(Object state, JsonNode json) {}
 
   static Comparator<Found> order(IndexQuery query) {
-    return Comparator.comparing(Found::entry, query.order());
+    return Comparator.comparing(Found::entry, query.selection().order());
   }
 
   /** Returns the entity's state if that still has the entry's key. Blocks. */

@@ -86,11 +86,10 @@ final class IndexSearch {
 
   /** Returns the page's entries, and at least one more if another page follows. */
   private List<Found> merged() {
-    KeyRange remaining = query.remaining(range);
+
     List<Found> all = new ArrayList<>();
     for (IndexView view : views) {
-      for (Position entry :
-          view.scan(remaining, query.idPrefixes(), query.isDescending(), query.maxHits() + 1)) {
+      for (Position entry : view.first(range, query.maxHits() + 1)) {
         all.add(new Found(view, entry));
       }
     }

@@ -39,14 +39,20 @@ final class IndexServer {
   }
 
   void serve(Region region) {
-    IndexWire.PAGE.serve(
-        region, (call, page) -> respond(call, page.target(), it -> page(it, page.maxBytes())));
-    IndexWire.COUNT.serve(region, (call, target) -> respond(call, target, this::count));
+    for (var service : List.of(IndexWire.PAGE, IndexWire.SELECTED_PAGE)) {
+      service.serve(
+          region, (call, page) -> respond(call, page.target(), it -> page(it, page.maxBytes())));
+    }
+    for (var service : List.of(IndexWire.COUNT, IndexWire.SELECTED_COUNT)) {
+      service.serve(region, (call, target) -> respond(call, target, this::count));
+    }
+    for (var service : List.of(IndexWire.TOTALS, IndexWire.SELECTED_TOTALS)) {
+      service.serve(
+          region,
+          (call, wanted) -> respond(call, wanted.target(), it -> totals(it, wanted.groupBy())));
+    }
     IndexWire.ENTRIES.serve(
         region, (call, wanted) -> respond(call, wanted.target(), it -> entries(it, wanted)));
-    IndexWire.TOTALS.serve(
-        region,
-        (call, wanted) -> respond(call, wanted.target(), it -> totals(it, wanted.groupBy())));
     IndexWire.KEYED_STATES.serve(
         region, (call, wanted) -> respond(call, wanted.target(), it -> states(it, wanted)));
     IndexWire.STATES.serve(
@@ -74,7 +80,7 @@ final class IndexServer {
       if (index.type().name().equals(target.type())
           && index.name().equals(query.index())
           && index.paths().equals(target.paths())) {
-        return new Request(hosted.of(partition), index, query);
+        return new Request(hosted.of(partition), index, query.checkedFor(index.paths()));
       }
     }
     throw new EntityUnavailableException(

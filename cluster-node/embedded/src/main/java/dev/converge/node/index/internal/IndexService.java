@@ -165,7 +165,7 @@ public final class IndexService implements Indexes, AutoCloseable {
       EntityType<?, ?, ?> type, IndexQuery query, int groupBy, Candidates among) {
     return staged(() -> {
       Search search = search(type, query);
-      Totals totals = new Totals(search.index(), query, groupBy);
+      Totals totals = new Totals(search.index(), search.query(), groupBy);
       return among(search, among, true, it -> it.aggregate(totals));
     });
   }
@@ -178,7 +178,7 @@ public final class IndexService implements Indexes, AutoCloseable {
             .flatMap(prefix -> layout.partitionsOf(prefix).stream())
             .distinct()
             .toList();
-    return new Search(index, query, range, needed);
+    return new Search(index, query.checkedFor(index.paths()), range, needed);
   }
 
   private <T> CompletionStage<T> among(
@@ -217,7 +217,7 @@ public final class IndexService implements Indexes, AutoCloseable {
   }
 
   private static List<Due> dueIn(IndexView view, KeyRange range, int limit) {
-    List<Position> entries = view.scan(range, IndexReads.ALL_IDS, false, limit);
+    List<Position> entries = view.scan(range, limit);
     Map<String, EntityRow> rows = view.rows(entries.stream().map(Position::id).toList(), false);
     List<Due> due = new ArrayList<>(entries.size());
     for (Position entry : entries) {

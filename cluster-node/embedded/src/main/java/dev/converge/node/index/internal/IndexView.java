@@ -5,11 +5,13 @@ import dev.converge.node.index.internal.IndexReads.EntityRow;
 import dev.converge.node.index.internal.KeyRange.Position;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.replica.journal.Tables;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -36,13 +38,31 @@ record IndexView(
     return file.stored(index).number();
   }
 
-  List<Position> scan(KeyRange range, List<String> prefixes, boolean isDescending, int limit) {
+  List<Position> scan(KeyRange range, int limit) {
+    return read(connection ->
+        IndexReads.scan(connection, number(), range, IndexReads.ALL_IDS, false, limit));
+  }
+
+  /** Returns the query's first matches in a range after its cursor. */
+  List<Position> first(KeyRange range, int limit) {
     TextQuery text = query.text();
     if (text != null) {
       return read(connection -> search(text, deadline()).scan(connection, query.after(), limit));
     }
-    return read(
-        connection -> IndexReads.scan(connection, number(), range, prefixes, isDescending, limit));
+    FirstEntries first = new FirstEntries(index, query.selection(), query.after(), limit);
+    return read(connection -> {
+      first.addAll(range, entries(connection, deadline()));
+      return first.inOrder();
+    });
+  }
+
+  private FirstEntries.Source<SQLException> entries(Connection connection, long deadline) {
+    Runnable onRead = until(index, deadline);
+    return (range, limit) -> {
+      onRead.run();
+      return IndexReads.scan(
+          connection, number(), range, query.idPrefixes(), query.isDescending(), limit);
+    };
   }
 
   long count(KeyRange range, List<String> prefixes) {
@@ -54,6 +74,21 @@ record IndexView(
     TextQuery text = query.text();
     if (text != null) {
       return read(search(text, deadline)::count);
+    }
+    if (query.selects()) {
+      LongAdder matches = new LongAdder();
+      return read(connection -> {
+        query
+            .selection()
+            .visit(
+                range,
+                entries(connection, deadline),
+                _ -> {
+                  matches.increment();
+                  return true;
+                });
+        return matches.sum();
+      });
     }
     BooleanSupplier isWanted = () -> System.nanoTime() - deadline < 0;
     OptionalLong count =
@@ -67,16 +102,21 @@ record IndexView(
 
   /** Adds the entries of a range to a page of groups, unless that outlasts a deadline. */
   void aggregate(long deadline, KeyRange range, Totals totals) {
-    Runnable onRow = until(deadline);
+    Runnable onRow = until(index, deadline);
     Predicate<byte[]> add =
         key -> {
           onRow.run();
           return totals.add(key);
         };
     read(connection -> {
-      for (KeyRange part : List.of(range, range.repeats())) {
-        IndexReads.visit(connection, number(), part, query.idPrefixes(), add);
+      if (query.selects()) {
+        query
+            .selection()
+            .visit(range, entries(connection, deadline), entry -> add.test(entry.key()));
+      } else {
+        IndexReads.visit(connection, number(), range, query.idPrefixes(), add);
       }
+      IndexReads.visit(connection, number(), range.repeats(), query.idPrefixes(), add);
       return totals;
     });
     totals.addUnreadable(unreadable(query.idPrefixes()));
@@ -87,7 +127,8 @@ record IndexView(
     return System.nanoTime() + query.timeout().toNanos();
   }
 
-  private Runnable until(long deadline) {
+  /** Returns a check that fails a query after a {@link System#nanoTime}. */
+  static Runnable until(IndexDefinition index, long deadline) {
     return () -> {
       if (System.nanoTime() - deadline > 0) {
         throw unavailable(index, "has too many entries for this query to read them in time");
@@ -96,7 +137,8 @@ record IndexView(
   }
 
   private TextReads search(TextQuery text, long deadline) {
-    return new TextReads(number(), index.paths().size(), text, query.idPrefixes(), until(deadline));
+    return new TextReads(
+        number(), index.paths().size(), text, query.idPrefixes(), until(index, deadline));
   }
 
   long unreadable(List<String> prefixes) {

@@ -85,21 +85,21 @@ final class IndexWire {
 
   private static final Wire<List<Optional<byte[]>>> BATCH = STATE.untilEnd();
 
-  static final Service<PageRequest, Page> PAGE =
-      service(
-          "index-page/1",
-          Wire.of(PageRequest.class, TARGET.at("target"), Wire.NATURAL.at("maxBytes")),
-          Wire.of(
-              Page.class,
-              Wire.of(Hit.class, POSITION.at("position")).list().at("hits"),
-              POSITION.list().at("next"),
-              Wire.NATURAL.at("unreadable")));
+  /** That of the services of version 2, which only queries that need it use. */
+  private static final Wire<Target> SELECTING_TARGET =
+      Wire.of(
+          Target.class,
+          new Wire<IndexQuery>(
+                  (out, query) -> query.writeSelection(query.writeTo(out)),
+                  in -> IndexQuery.read(in).readSelection(in))
+              .at("query"));
 
-  static final Service<Target, IndexCount> COUNT =
-      service(
-          "index-count/1",
-          TARGET,
-          Wire.of(IndexCount.class, Wire.NATURAL.at("count"), Wire.NATURAL.at("unreadable")));
+  static final Service<PageRequest, Page> PAGE = page(1, TARGET);
+  static final Service<PageRequest, Page> SELECTED_PAGE = page(2, SELECTING_TARGET);
+  static final Service<Target, IndexCount> COUNT = count(1, TARGET);
+  static final Service<Target, IndexCount> SELECTED_COUNT = count(2, SELECTING_TARGET);
+  static final Service<TotalsRequest, Totals.Part> TOTALS = totals(1, TARGET);
+  static final Service<TotalsRequest, Totals.Part> SELECTED_TOTALS = totals(2, SELECTING_TARGET);
 
   /** Returns the keys and markers of the ids. */
   static final Service<EntriesRequest, List<Position>> ENTRIES =
@@ -121,19 +121,38 @@ final class IndexWire {
   static final Service<StatesRequest, List<Optional<byte[]>>> KEYED_STATES =
       service("index-states/1", STATES.request(), BATCH);
 
-  static final Service<TotalsRequest, Totals.Part> TOTALS =
-      service(
-          "index-totals/1",
-          Wire.of(TotalsRequest.class, TARGET.at("target")),
-          Wire.of(
-              Totals.Part.class,
-              Wire.of(
-                      Totals.Total.class,
-                      Wire.STRING.as(BigDecimal::new, BigDecimal::toString).at("sum"))
-                  .list()
-                  .at("groups")));
-
   private IndexWire() {}
+
+  private static Service<PageRequest, Page> page(int version, Wire<Target> target) {
+    return service(
+        "index-page/" + version,
+        Wire.of(PageRequest.class, target.at("target"), Wire.NATURAL.at("maxBytes")),
+        Wire.of(
+            Page.class,
+            Wire.of(Hit.class, POSITION.at("position")).list().at("hits"),
+            POSITION.list().at("next"),
+            Wire.NATURAL.at("unreadable")));
+  }
+
+  private static Service<Target, IndexCount> count(int version, Wire<Target> target) {
+    return service(
+        "index-count/" + version,
+        target,
+        Wire.of(IndexCount.class, Wire.NATURAL.at("count"), Wire.NATURAL.at("unreadable")));
+  }
+
+  private static Service<TotalsRequest, Totals.Part> totals(int version, Wire<Target> target) {
+    return service(
+        "index-totals/" + version,
+        Wire.of(TotalsRequest.class, target.at("target")),
+        Wire.of(
+            Totals.Part.class,
+            Wire.of(
+                    Totals.Total.class,
+                    Wire.STRING.as(BigDecimal::new, BigDecimal::toString).at("sum"))
+                .list()
+                .at("groups")));
+  }
 
   /** The parser of states that exceed the limits of requests, such as on nesting. */
   private static final class Unlimited {

@@ -20,6 +20,10 @@ public record KeyRange(Position after, Position before) {
         IndexKeys.concat(IndexKeys.REPEATS, before.key()));
   }
 
+  boolean isEmpty() {
+    return Position.ORDER.compare(after, before) >= 0;
+  }
+
   boolean contains(Position entry) {
     return Position.ORDER.compare(entry, after) > 0 && Position.ORDER.compare(entry, before) < 0;
   }

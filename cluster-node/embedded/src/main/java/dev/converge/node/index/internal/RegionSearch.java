@@ -38,7 +38,9 @@ final class RegionSearch {
 
   /** Returns the page; see {@link IndexService#findForResponse} for {@code isRaw}. */
   CompletionStage<IndexPage> page(boolean isRaw, Executor parsing) {
-    return fromAll(IndexWire.PAGE, new PageRequest(target(), bytesOfEach()))
+    return fromAll(
+            query.selects() ? IndexWire.SELECTED_PAGE : IndexWire.PAGE,
+            new PageRequest(target(), bytesOfEach()))
         .thenApplyAsync(
             pages -> {
               List<Slice> slices = pages.stream().map(page -> page.slice(isRaw)).toList();
@@ -48,7 +50,7 @@ final class RegionSearch {
   }
 
   CompletionStage<IndexCount> count() {
-    return fromAll(IndexWire.COUNT, target())
+    return fromAll(query.selects() ? IndexWire.SELECTED_COUNT : IndexWire.COUNT, target())
         .thenApply(counts ->
             new IndexCount(
                 counts.stream().mapToLong(IndexCount::count).sum(),
@@ -57,7 +59,9 @@ final class RegionSearch {
 
   CompletionStage<IndexGroups> aggregate(int groupBy, Executor merging) {
     Totals totals = new Totals(index, query, groupBy);
-    return fromAll(IndexWire.TOTALS, new IndexWire.TotalsRequest(target(), groupBy))
+    return fromAll(
+            query.selects() ? IndexWire.SELECTED_TOTALS : IndexWire.TOTALS,
+            new IndexWire.TotalsRequest(target(), groupBy))
         .thenApplyAsync(
             parts -> {
               parts.forEach(totals::add);

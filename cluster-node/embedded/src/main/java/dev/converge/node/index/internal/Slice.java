@@ -40,7 +40,7 @@ record Slice(List<Entry> entries, Optional<Position> next, long unreadable) {
 
   /** Merges the slices of several partitions, as far as all of them are complete. */
   static Slice merge(List<Slice> slices, IndexQuery query) {
-    Comparator<Position> order = query.order();
+    Comparator<Position> order = query.selection().order();
     Optional<Position> end = slices.stream().flatMap(slice -> slice.next.stream()).min(order);
     long unreadable = slices.stream().mapToLong(Slice::unreadable).sum();
     List<Entry> all =

@@ -28,6 +28,7 @@ final class Totals {
   private final int columns;
   private final int groupBy;
   private final int limit;
+  private final IndexQuery query;
   private final NavigableMap<byte[], Total> groups = new TreeMap<>(IndexKeys.ORDER);
   private long unreadable;
 
@@ -98,9 +99,10 @@ final class Totals {
     this.columns = index.paths().size();
     this.groupBy = groupBy;
     this.limit = query.maxHits();
-    if (index.isText() || query.isDescending()) {
+    this.query = query;
+    if (index.isText() || query.isDescending() || query.isSorted()) {
       throw new IllegalArgumentException(
-          "aggregates need an index of values, not of text, and have no descending order");
+          "aggregates need an index of values, not of text, and have no other order than the index");
     }
     if (groupBy < 0 || groupBy > columns) {
       throw new IllegalArgumentException(
@@ -118,13 +120,17 @@ final class Totals {
   }
 
   /**
-   * Adds the last column of a key, or that of a {@linkplain IndexKeys#REPEATS marker of repeats}.
+   * Adds the last column of a key, or that of a {@linkplain IndexKeys#REPEATS marker of repeats},
+   * if it meets the query's conditions.
    *
    * @return false if its group, and so every later one, is beyond the page
    */
   boolean add(byte[] entry) {
     boolean isRepeat = IndexKeys.isRepeat(entry);
     byte[] key = isRepeat ? IndexKeys.repeatedKey(entry) : entry;
+    if (query.selects() && !query.selection().matches(key)) {
+      return true;
+    }
     byte[] group = Arrays.copyOf(key, KeyColumns.skip(key, 0, groupBy));
     byte[] value = Arrays.copyOfRange(key, KeyColumns.skip(key, 0, columns - 1), key.length);
     return add(Total.of(group, value, isRepeat ? IndexKeys.repeats(entry) : 1));

@@ -57,7 +57,7 @@ class RegionSearchTest {
                 Region.class.getClassLoader(),
                 new Class<?>[] {Region.class},
                 (proxy, call, arguments) -> arguments[0].equals(0) ? first : second);
-    return new RegionSearch(region, List.of(0, 1), INDEX, query)
+    return new RegionSearch(region, List.of(0, 1), INDEX, query.checkedFor(INDEX.paths()))
         .page(false, Runnable::run)
         .toCompletableFuture()
         .join();

@@ -13,6 +13,7 @@ import dev.converge.node.index.IndexStatus;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 
 /** Converts the query parameters of a list to an {@link IndexQuery}, or to a 400 problem. */
@@ -21,9 +22,12 @@ final class FindParameters {
   private static final int MAX_PAGE = 1_000;
 
   private static final List<String> OF_INDEX =
-      List.of("equal", "from", "above", "to", "below", "order", "search", "match");
+      List.of("equal", "from", "above", "to", "below", "where", "sort", "order", "search", "match");
 
   private static final List<String> OF_TEXT = List.of("search", "match");
+
+  private static final String WHERE_EXAMPLE =
+      "write it like {\"fields.status\":[\"open\",\"paid\"],\"fields.total\":{\">=\":100}}";
 
   private FindParameters() {}
 
@@ -53,7 +57,8 @@ final class FindParameters {
 
   /** Returns the query, without the caller's scope and session. */
   static IndexQuery query(Call call, IndexStatus index) {
-    List<JsonNode> equal = call.query().containsKey("equal") ? values(call, "equal") : List.of();
+    List<JsonNode> equal =
+        call.query().containsKey("equal") ? values(call, "equal", true) : List.of();
     if (equal.size() > index.paths().size()) {
       throw invalid(
           "equal",
@@ -71,6 +76,15 @@ final class FindParameters {
     query = bounded(query, call, "above", IndexQuery::above);
     query = bounded(query, call, "to", IndexQuery::to);
     query = bounded(query, call, "below", IndexQuery::below);
+    query = filtered(query, call, index);
+    if (call.query().containsKey("sort")) {
+      query =
+          with(
+              query,
+              "sort",
+              call.query("sort", ""),
+              (it, column) -> it.sortBy(column).checkedFor(index.paths()));
+    }
     query = query.limit(call.number("limit", DEFAULT_PAGE, 1, MAX_PAGE));
     query = isDescending(call) ? query.descending() : query;
     query = flag(call, "states") ? query.withStates() : query;
@@ -79,6 +93,41 @@ final class FindParameters {
       return query;
     }
     return with(query, "after", cursor, (it, after) -> it.cursor(after).checkedFor(index.paths()));
+  }
+
+  /** Adds the conditions of {@code where}: for each column a value, a list, or some operators. */
+  private static IndexQuery filtered(IndexQuery unfiltered, Call call, IndexStatus index) {
+    if (!call.query().containsKey("where")) {
+      return unfiltered;
+    }
+    JsonNode columns;
+    try {
+      columns = Json.read(call.query("where", "").getBytes(UTF_8));
+      Numbers.check(columns);
+    } catch (BadInputException e) {
+      throw invalid("where", "is invalid: " + e.getMessage() + "; " + WHERE_EXAMPLE);
+    }
+    if (!columns.isObject()) {
+      throw invalid("where", "is not a JSON object; " + WHERE_EXAMPLE);
+    }
+    IndexQuery query = unfiltered;
+    for (Map.Entry<String, JsonNode> column : columns.properties()) {
+      JsonNode given = column.getValue();
+      JsonNode operators = given.isObject() ? given : Json.object().set("=", given);
+      if (operators.isEmpty()) {
+        throw invalid(
+            "where", "has no condition for '%s'; %s".formatted(column.getKey(), WHERE_EXAMPLE));
+      }
+      for (Map.Entry<String, JsonNode> each : operators.properties()) {
+        query =
+            with(
+                query,
+                "where",
+                each.getValue(),
+                (it, value) -> it.where(column.getKey(), each.getKey(), value));
+      }
+    }
+    return with(query, "where", index.paths(), IndexQuery::checkedFor);
   }
 
   /** Adds the search that a text index requires, and that any other rejects. */
@@ -131,7 +180,7 @@ final class FindParameters {
     if (!call.query().containsKey(name)) {
       return query;
     }
-    List<JsonNode> values = values(call, name);
+    List<JsonNode> values = values(call, name, false);
     if (values.size() > 1) {
       throw invalid(name, "must be one value, because a range applies to one column");
     }
@@ -151,7 +200,7 @@ final class FindParameters {
    * Parses one or more JSON scalars with commas between them. Strings need their quotes, because
    * otherwise a postal code would silently be a number and match nothing.
    */
-  private static List<JsonNode> values(Call call, String name) {
+  private static List<JsonNode> values(Call call, String name, boolean allowsLists) {
     String text = call.query(name, "");
     JsonNode values;
     try {
@@ -159,7 +208,8 @@ final class FindParameters {
     } catch (BadInputException e) {
       throw notScalars(name, text);
     }
-    if (values.isEmpty() || values.valueStream().anyMatch(JsonNode::isContainerNode)) {
+    if (values.isEmpty()
+        || values.valueStream().anyMatch(it -> it.isObject() || (it.isArray() && !allowsLists))) {
       throw notScalars(name, text);
     }
     try {

@@ -171,6 +171,10 @@ final class IndexReads {
   }
 
   private static Throwable explained(Call call, IndexStatus index, Throwable error) {
+    if (Failures.cause(error) instanceof IllegalArgumentException tooMany
+        && call.query().containsKey("sort")) {
+      return FindParameters.invalid("sort", "is beyond its limit: " + tooMany.getMessage());
+    }
     if (!(Failures.cause(error) instanceof IndexBuildingException building)) {
       return error;
     }

@@ -71,6 +71,7 @@ public final class ListRoutes {
         "above",
         "to",
         "below",
+        "where",
         "group");
     return indexes.aggregate(call, type.type(), prefixes(call, type));
   }
@@ -94,6 +95,8 @@ public final class ListRoutes {
         "above",
         "to",
         "below",
+        "where",
+        "sort",
         "order",
         "search",
         "match",
