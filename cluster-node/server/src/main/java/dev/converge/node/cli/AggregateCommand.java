@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
     name = "aggregate",
     description = {
       "Count and add up the last field of a secondary index.",
-      "Prints the count, sum, minimum and maximum for each group. Values and bounds select the"
+      "Prints the count, sum, minimum and maximum for each group. Values, bounds and --where select the"
           + " entries as in 'converge find'.",
       "Exits with code 1 if a group mixes numbers with other values and therefore has no sum, or"
           + " if the index omits entities that it cannot index."
@@ -72,7 +72,7 @@ final class AggregateCommand extends DataCommand {
           ("The bounds select groups: they apply to field "
                   + (values.size() + 1)
                   + " of the index.")
-              + " To bound a later field, give a value for each field before it.");
+              + " To bound a later field, use --where.");
     }
     DataClient client = connect();
     Output out = output();

@@ -9,6 +9,8 @@ import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.cli.transfer.Endpoint;
 import dev.converge.node.cli.transfer.Exporter;
 import dev.converge.node.cli.transfer.FileFormat;
+import dev.converge.node.cli.transfer.PlainCells;
+import dev.converge.node.cli.transfer.format.DecimalMark;
 import java.io.BufferedWriter;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -17,6 +19,12 @@ import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -24,6 +32,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The command that exports the states of a type. */
@@ -33,6 +42,7 @@ import picocli.CommandLine.Spec;
       "Export the states of a type as JSON Lines or CSV.",
       "The export is not a snapshot: each entity is read at one node when its turn comes. It has"
           + " no history; use converge backup for that.",
+      "INDEX and its options select and sort the entities as in 'converge find'.",
       "Entities that the node cannot read are reported, and the exit code is 1."
     },
     mixinStandardHelpOptions = true)
@@ -40,6 +50,21 @@ final class ExportCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private TransferOptions transfer = new TransferOptions();
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "INDEX",
+      description = "Name of the index that selects and sorts the entities.")
+  private @Nullable String index;
+
+  @Parameters(
+      index = "2..*",
+      paramLabel = "VALUE",
+      description = "Value of a leading field. Put -- before a value that starts with a dash.")
+  private List<String> values = new ArrayList<>();
+
+  @Mixin private FindOptions find = new FindOptions();
 
   @Option(
       names = {"--out", "--output"},
@@ -64,29 +89,92 @@ final class ExportCommand implements Callable<Integer> {
       description = "Start CSV with a byte order mark, so that Excel reads it as UTF-8.")
   private boolean hasBom;
 
+  @Option(
+      names = "--plain",
+      description =
+          "Write CSV for the user of a spreadsheet, with plain headers, dates and amounts. It"
+              + " loses types, so it is not meant for an import.")
+  private boolean isPlain;
+
+  @Option(
+      names = "--columns",
+      paramLabel = "FIELD",
+      split = ",",
+      description = "Write --plain with these columns, such as id,total,address.city.")
+  private List<String> columns = new ArrayList<>();
+
+  @Option(
+      names = "--decimal",
+      paramLabel = "MARK",
+      description =
+          "Decimal mark of --plain: point (default), or comma with semicolons between the cells.")
+  private @Nullable DecimalMark decimal;
+
+  @Option(
+      names = "--time-zone",
+      paramLabel = "ZONE",
+      description = "Zone in which --plain shows times, such as Europe/Berlin. Default: UTC.")
+  private @Nullable ZoneId timeZone;
+
   @Mixin private Addresses addresses = new Addresses();
 
   @Override
   public Integer call() throws CommandFailedException {
+    isPlain |= !columns.isEmpty();
     if (hasBom && chosenFormat() != FileFormat.CSV) {
-      throw new ParameterException(spec.commandLine(), "--bom requires --format csv");
+      throw invalid("--bom requires --format csv");
     }
+    if (isPlain && chosenFormat() != FileFormat.CSV) {
+      throw invalid("--plain and --columns write CSV; use --format csv, or a file named *.csv");
+    }
+    if (!isPlain && (decimal != null || timeZone != null)) {
+      throw invalid("--decimal and --time-zone require --plain or --columns");
+    }
+    if (find.needsIndex() && index == null) {
+      throw invalid("Specify the INDEX that selects and sorts; 'converge find TYPE' lists them");
+    }
+    String query = find.addTo(new RequestPath(""), index, values, this::invalid).text();
+    Optional<Exporter.ByIndex> selection =
+        index != null
+            ? Optional.of(new Exporter.ByIndex(query, find.hint(values)))
+            : Optional.empty();
     if (out != null && Files.exists(out)) {
       throw new CommandFailedException(out + " already exists; choose another file name.");
     }
     String action = "Cannot export to " + (out == null ? "standard output" : out.toString());
-    return transfer.run(spec.commandLine(), addresses, action, this::export);
+    return transfer.run(
+        spec.commandLine(), addresses, action, endpoint -> export(endpoint, selection));
+  }
+
+  private ParameterException invalid(String message) {
+    return new ParameterException(spec.commandLine(), message);
   }
 
   private FileFormat chosenFormat() {
     if (format != null) {
       return format;
     }
-    return out == null ? FileFormat.JSONL : FileFormat.ofName(out).orElse(FileFormat.JSONL);
+    return Optional.ofNullable(out)
+        .flatMap(FileFormat::ofName)
+        .orElse(isPlain ? FileFormat.CSV : FileFormat.JSONL);
   }
 
-  private boolean export(Endpoint endpoint) throws IOException {
-    Exporter exporter = new Exporter(endpoint, prefix);
+  private void write(Exporter exporter, Writer writer) throws IOException {
+    if (isPlain) {
+      exporter.writePlain(
+          writer,
+          columns,
+          new PlainCells(
+              Objects.requireNonNullElse(decimal, DecimalMark.POINT),
+              Objects.requireNonNullElse(timeZone, ZoneOffset.UTC)));
+    } else {
+      exporter.writeTo(writer, chosenFormat(), hasBom);
+    }
+  }
+
+  private boolean export(Endpoint endpoint, Optional<Exporter.ByIndex> selection)
+      throws IOException {
+    Exporter exporter = new Exporter(endpoint, prefix, selection);
     if (out != null) {
       writeFile(exporter, out);
       return exporter.report();
@@ -95,7 +183,7 @@ final class ExportCommand implements Callable<Integer> {
     Writer writer =
         new BufferedWriter(new OutputStreamWriter(new FileOutputStream(FileDescriptor.out), UTF_8));
     try {
-      exporter.writeTo(writer, chosenFormat(), hasBom);
+      write(exporter, writer);
       writer.flush();
     } catch (IOException e) {
       // A reader such as head has all that it wants.
@@ -112,7 +200,7 @@ final class ExportCommand implements Callable<Integer> {
     Path part = Path.of(file + ".part");
     try {
       try (Writer writer = Files.newBufferedWriter(PrivateFiles.file(part), UTF_8)) {
-        exporter.writeTo(writer, chosenFormat(), hasBom);
+        write(exporter, writer);
       }
       DurableFiles.publish(part, file);
     } finally {

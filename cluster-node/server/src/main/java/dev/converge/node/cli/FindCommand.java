@@ -25,6 +25,7 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class FindCommand extends ListingCommand {
+
   @Parameters(
       index = "1",
       arity = "0..1",
@@ -38,22 +39,7 @@ final class FindCommand extends ListingCommand {
       description = "Value of a leading field. Put -- before a value that starts with a dash.")
   private List<String> values = new ArrayList<>();
 
-  @Mixin private IndexConditions conditions = new IndexConditions();
-
-  @Option(
-      names = "--search",
-      paramLabel = "TEXT",
-      description = "Words to find in a text index. The best matches are printed first.")
-  private @Nullable String search;
-
-  @Option(
-      names = "--match",
-      paramLabel = "MODE",
-      description = "How --search compares: words (default), prefix or phrase.")
-  private @Nullable String match;
-
-  @Option(names = "--descending", description = "Print the highest values first.")
-  private boolean descending;
+  @Mixin private FindOptions find = new FindOptions();
 
   @Option(names = "--count", description = "Print only the number of matching index entries.")
   private boolean count;
@@ -63,19 +49,13 @@ final class FindCommand extends ListingCommand {
     if (index == null) {
       return printIndexes();
     }
-    if (count && (descending || hasPageOptions())) {
-      throw invalid("--count cannot be combined with --states, --limit or --descending");
+    if (count && (find.hasOrder() || hasPageOptions())) {
+      throw invalid("--count cannot be combined with --states, --limit, --sort or --descending");
     }
-    RequestPath query =
-        conditions
-            .addTo(selection(), values, this::invalid)
-            .with("index", index)
-            .with("search", search)
-            .with("match", match)
-            .with("order", descending ? "desc" : null);
+    RequestPath query = find.addTo(selection(), index, values, this::invalid);
     Listed listed = count ? printCount(query) : printPages(query);
     if (listed.entities() == 0) {
-      conditions.hint(values).ifPresent(this::notice);
+      find.hint(values).ifPresent(this::notice);
     }
     return listed.exitCode();
   }
@@ -92,13 +72,7 @@ final class FindCommand extends ListingCommand {
   }
 
   private int printIndexes() throws CommandFailedException {
-    if (count
-        || descending
-        || hasPrefix()
-        || hasPageOptions()
-        || conditions.hasBounds()
-        || search != null
-        || match != null) {
+    if (count || hasPrefix() || hasPageOptions() || find.needsIndex()) {
       throw invalid("Specify the INDEX to search; without options, the command lists the indexes");
     }
     RequestPath path = new RequestPath("/v1/types/" + EntityArgument.encoded(type()) + "/indexes");

@@ -11,12 +11,14 @@ import org.jspecify.annotations.Nullable;
  * exactly, and a spreadsheet neither evaluates nor converts a string.
  */
 final class ExportColumn {
-  /** Words that a spreadsheet takes for a boolean or a date, or an import for a header. */
+  /** Words that a spreadsheet takes for a boolean or a date. */
   private static final Pattern SPECIAL_WORD =
       Pattern.compile(
-          "(?is)true|false|wahr|falsch|vrai|faux|id(?::.*)?"
+          "(?is)true|false|wahr|falsch|vrai|faux"
               + "|(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)"
               + "(?:uary|ruary|ch|il|e|y|ust|t|tember|ober|ember)?[ ./-]*\\d.*");
+
+  private static final Pattern ID_HEADING = Pattern.compile("(?is)id(?::.*)?");
 
   /** Without dots, by which an import nests fields. */
   private static final Pattern PLAIN_NAME = Pattern.compile("[\\p{L}\\p{N}_ -]+");
@@ -24,7 +26,7 @@ final class ExportColumn {
   private static final Pattern LIKE_THOUSANDS = Pattern.compile("-?[1-9]\\d{0,2}\\.\\d{3}");
 
   /** Spreadsheets round numbers with more digits. */
-  private static final int EXACT_DIGITS = 15;
+  static final int EXACT_DIGITS = 15;
 
   private @Nullable CellType type;
   private boolean hasEscapes;
@@ -89,11 +91,16 @@ final class ExportColumn {
         && text.chars().allMatch(c -> c >= ' ' || c == '\n');
   }
 
-  /** Formulas, numbers, dates and times all start with something other than a letter. */
   private static boolean needsEscape(String text) {
     return text.isEmpty()
-        || !Character.isLetter(text.codePointAt(0))
-        || SPECIAL_WORD.matcher(text).matches()
+        || isConvertible(text)
+        || ID_HEADING.matcher(text).matches()
         || Cells.TOTAL.matcher(text).matches();
+  }
+
+  /** Formulas, numbers, dates and times all start with something other than a letter. */
+  static boolean isConvertible(String text) {
+    return !text.isEmpty()
+        && (!Character.isLetter(text.codePointAt(0)) || SPECIAL_WORD.matcher(text).matches());
   }
 }

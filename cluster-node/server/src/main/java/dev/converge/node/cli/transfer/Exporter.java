@@ -7,10 +7,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.cli.transfer.Endpoint.Response;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Scopes;
+import dev.converge.pekko.SessionToken;
 import java.io.IOException;
 import java.io.Writer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,14 +22,25 @@ public final class Exporter {
 
   private final Endpoint endpoint;
   private final String prefix;
+  private final Optional<ByIndex> selection;
   private final @Nullable BuiltInType builtIn;
   private final List<String> omittedFields;
   private @Nullable String next;
   private long exported;
   private long unreadable;
+  private long unindexed;
+
+  /**
+   * The entities that an index selects.
+   *
+   * @param query the parameters of the list, from its question mark on
+   * @param hint a likely reason if there are none
+   */
+  public record ByIndex(String query, Optional<String> hint) {}
 
   /** Creates an export of the entities whose id starts with {@code prefix}. */
-  public Exporter(Endpoint endpoint, String prefix) {
+  public Exporter(Endpoint endpoint, String prefix, Optional<ByIndex> selection) {
+    this.selection = selection;
     this.endpoint = endpoint;
     this.prefix = prefix;
     JsonNode description = endpoint.description();
@@ -59,10 +72,42 @@ public final class Exporter {
     }
   }
 
+  /**
+   * Writes the states as CSV for the user of a spreadsheet.
+   *
+   * @param columns the paths of the fields; empty for the id and all fields
+   */
+  public void writePlain(Writer out, List<String> columns, PlainCells cells) throws IOException {
+    checkAccess();
+    try (PlainCsv csv = new PlainCsv(builtIn == BuiltInType.DOCUMENT, columns, cells)) {
+      readAll(csv);
+      csv.finish(out);
+      if (exported > 0 && !csv.absent().isEmpty()) {
+        endpoint
+            .terminal()
+            .notice(
+                "Warning: the columns "
+                    + csv.absent()
+                    + " are empty, because no exported entity has such a field; check their names.");
+      }
+    }
+  }
+
   /** Prints the summary, and returns whether the export has all entities. */
   public boolean report() {
     String omitted = unreadable == 0 ? "" : ", unreadable and omitted: " + number(unreadable);
     endpoint.terminal().notice("Exported entities: " + number(exported) + omitted + ".");
+    if (exported == 0) {
+      selection.flatMap(ByIndex::hint).ifPresent(endpoint.terminal()::notice);
+    }
+    if (unindexed > 0) {
+      endpoint
+          .terminal()
+          .notice(
+              "The export may be incomplete. Entities that are missing from the index: "
+                  + number(unindexed)
+                  + ". Search the node's log for 'is omitted from'.");
+    }
     // This is no failure, because the fields may be caches.
     if (!omittedFields.isEmpty()) {
       endpoint
@@ -73,7 +118,7 @@ public final class Exporter {
                   + ", which have no getter. Annotate them with @JsonProperty, or use a backup."
                   + " If they are only caches, mark them transient.");
     }
-    return unreadable == 0;
+    return unreadable == 0 && unindexed == 0;
   }
 
   /** A list omits what its caller may not read, so the export would look complete without it. */
@@ -102,16 +147,46 @@ public final class Exporter {
   }
 
   private void readAll(StateWriter writer) throws IOException {
-    String query = "?states=true" + (prefix.isEmpty() ? "" : "&prefix=" + Endpoint.encoded(prefix));
-    readPage(query, writer);
-    for (String after = next; after != null; after = next) {
-      readPage(query + "&after=" + Endpoint.encoded(after), writer);
+    if (selection.isEmpty()) {
+      readPages("?states=true", Map.of(), counting(writer));
+      return;
+    }
+    // Only a session read waits for an index that lags, rather than omitting entities.
+    Map<String, String> session = Map.of(Endpoint.CONTEXT_HEADER, SessionToken.EMPTY.text());
+    // An index has an entity once for each element of an array, and again if it moves.
+    try (SeenIds seen = new SeenIds()) {
+      StateWriter counted = counting(writer);
+      readPages(
+          selection.get().query() + "&states=true&limit=1000&read=session",
+          session,
+          (id, state) -> {
+            if (seen.add(id)) {
+              counted.write(id, state);
+            }
+          });
     }
   }
 
-  private void readPage(String query, StateWriter writer) throws IOException {
+  private StateWriter counting(StateWriter writer) {
+    return (id, state) -> {
+      writer.write(id, state);
+      endpoint.terminal().count("Exported entities:", ++exported);
+    };
+  }
+
+  private void readPages(String list, Map<String, String> headers, StateWriter writer)
+      throws IOException {
+    String query = list + (prefix.isEmpty() ? "" : "&prefix=" + Endpoint.encoded(prefix));
+    readPage(query, headers, writer);
+    for (String after = next; after != null; after = next) {
+      readPage(query + "&after=" + Endpoint.encoded(after), headers, writer);
+    }
+  }
+
+  private void readPage(String query, Map<String, String> headers, StateWriter writer)
+      throws IOException {
     next = null;
-    try (Response response = endpoint.send(query, Map.of(), null)) {
+    try (Response response = endpoint.send(query, headers, null)) {
       if (!response.isSuccess()) {
         throw endpoint.failure(response);
       }
@@ -127,8 +202,8 @@ public final class Exporter {
         builtIn.removeMetadata(object);
       }
       writer.write(value.path("id").asText(), state);
-      exported++;
-      endpoint.terminal().count("Exported entities:", exported);
+    } else if (field.equals("unreadable")) {
+      unindexed = Math.max(unindexed, value.asLong());
     } else if (field.equals("problems")) {
       unreadable++;
       String detail = value.path("problem").path("detail").asText();

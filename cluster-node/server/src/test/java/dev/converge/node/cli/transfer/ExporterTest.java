@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** An export that finds no entities must say so if the token is the reason. */
@@ -63,7 +64,8 @@ class ExporterTest {
               Fixtures.description(new CartType()),
               Duration.ZERO,
               Fixtures.terminal(output, true));
-      new Exporter(endpoint, "").writeTo(new StringWriter(), FileFormat.JSONL, false);
+      new Exporter(endpoint, "", Optional.empty())
+          .writeTo(new StringWriter(), FileFormat.JSONL, false);
     } finally {
       server.stop(0);
     }
