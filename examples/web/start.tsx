@@ -2,6 +2,7 @@ import { type Client, ConvergeProvider } from '@converge/edge/react';
 import { type ComponentType, Fragment, type ReactNode, StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
 import { type Demo, DemoContext, signedInUser, UserContext } from './demo';
+import { ErrorBoundary } from './ErrorBoundary';
 import { SignIn } from './SignIn';
 import { Toasts } from './Toasts';
 import './base.css';
@@ -14,6 +15,13 @@ interface Application {
   App: ComponentType;
   /** Surrounds that and the sign-in page, and can show pages that need no user instead. */
   Outer?: ComponentType<{ children: ReactNode }>;
+}
+
+/** The second click of a double click would repeat a write, or press the button that has moved under the pointer. */
+function ignoreSecondClick(event: MouseEvent) {
+  if (event.detail < 2 || !(event.target as Element).closest('button')) return;
+  event.preventDefault();
+  event.stopPropagation();
 }
 
 /** Shows the application to the user in the page's URL, or else the sign-in page. */
@@ -32,6 +40,7 @@ export function start({ demo, openClient, App, Outer = Fragment }: Application) 
     );
   }
 
+  addEventListener('click', ignoreSecondClick, { capture: true });
   const root = createRoot(document.getElementById('root') as HTMLElement);
   page()
     .catch((error: Error) => <SignIn error={`The local database cannot be opened: ${error.message}`} />)
@@ -39,7 +48,9 @@ export function start({ demo, openClient, App, Outer = Fragment }: Application) 
       root.render(
         <StrictMode>
           <DemoContext value={demo}>
-            <Outer>{content}</Outer>
+            <ErrorBoundary message="This page could not be shown.">
+              <Outer>{content}</Outer>
+            </ErrorBoundary>
           </DemoContext>
         </StrictMode>,
       ),

@@ -1,7 +1,11 @@
 // The steps that the browser tests of both examples share.
-/** @import { Page } from 'playwright-core' */
+/** @import { BrowserContext, Page } from 'playwright-core' */
 import assert from 'node:assert/strict';
+import { setTimeout } from 'node:timers/promises';
 import axe from 'axe-core';
+
+/** The delays of responses with which tests run, in milliseconds. */
+export const DELAYS = [0, 1000];
 
 /** @param {Page} page @param {string} name */
 export const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
@@ -55,4 +59,43 @@ export async function checkPage(page, panes) {
     .locator(`html, ${panes}`)
     .evaluateAll((all) => all.filter((it) => it.scrollWidth > it.clientWidth).map((it) => it.className));
   assert.deepEqual(overflowing, []);
+}
+
+/** Presses a button, and answers no to the question that it must ask. @param {Page} page @param {string} name @param {string} question */
+export async function decline(page, name, question) {
+  let asked = '';
+  page.removeAllListeners('dialog').once('dialog', (dialog) => {
+    asked = dialog.message();
+    dialog.dismiss();
+  });
+  await press(page, name);
+  assert.equal(asked, question);
+}
+
+/** Delays all that nodes send to the pages which a profile loads from now on. @param {BrowserContext} context @param {number} delay */
+export async function delayResponses(context, delay) {
+  if (!delay) return;
+  await context.route('**/v1/**', (route) => setTimeout(delay).then(() => route.continue()));
+  await context.routeWebSocket(/./, (socket) =>
+    socket.connectToServer().onMessage((message) => setTimeout(delay).then(() => socket.send(message))),
+  );
+}
+
+/** Runs steps during which no write can be stored, as on a slow disk. @param {Page} page @param {() => Promise<unknown>} steps */
+export async function whileStorageIsBusy(page, steps) {
+  const hold = await page.evaluateHandle(async () => {
+    const hold = { isOver: false };
+    for (const { name = '' } of await indexedDB.databases()) {
+      const request = indexedDB.open(name);
+      await new Promise((resolve) => request.addEventListener('success', resolve));
+      const names = Array.from(request.result.objectStoreNames);
+      const store = request.result.transaction(names, 'readwrite').objectStore(names[0] ?? '');
+      const keepOpen = () => hold.isOver || store.get('').addEventListener('success', keepOpen);
+      keepOpen();
+      request.result.close();
+    }
+    return hold;
+  });
+  await steps();
+  await hold.evaluate((hold) => Object.assign(hold, { isOver: true }));
 }

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { newProfile, openPage } from '../../edge/js/test/fixture.js';
-import { checkPage, press } from './steps.js';
+import { checkPage, decline, press } from './steps.js';
 
 const SCREENSHOTS = process.env.SCREENSHOTS ?? join(import.meta.dirname, '../target/screenshots');
 
@@ -38,7 +38,7 @@ async function goOffline(page) {
 test('two users share a note, edit it concurrently, and stop sharing it', async () => {
   const ann = await signIn('ann');
   const bob = await signIn('bob', { viewport: { width: 390, height: 844 }, isMobile: true });
-  await press(ann, 'New note');
+  await ann.getByRole('button', { name: 'New note' }).dblclick();
   const title = ann.getByLabel('Title');
   await title.pressSequentially('trip');
   await title.press('Home');
@@ -61,6 +61,8 @@ test('two users share a note, edit it concurrently, and stop sharing it', async 
 
   await goOffline(bob);
   await bob.getByLabel('Title').last().fill('Too late');
+  await decline(ann, 'Remove', 'Stop sharing this note with bob@example.com?');
+  ann.once('dialog', (dialog) => dialog.accept());
   await press(ann, 'Remove');
   await ann.getByText('Shared with').waitFor({ state: 'detached' });
   await ann.getByLabel('Synced').waitFor();

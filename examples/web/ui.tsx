@@ -1,5 +1,5 @@
 // Small components that several pages share.
-import { type ReactNode, use, useEffect, useRef } from 'react';
+import { type ReactNode, type SyntheticEvent, use, useEffect, useRef } from 'react';
 import { DemoContext, nameOf } from './demo';
 
 const ICONS = {
@@ -66,11 +66,19 @@ export function Empty({ title, children }: { title: string; children?: ReactNode
   );
 }
 
-export function Dialog({ title, onClose, children }: { title: string; onClose: () => void; children: ReactNode }) {
+interface DialogProps {
+  title: string;
+  onClose(): void;
+  /** Called for the Escape key. Preventing the event keeps the dialog open. */
+  onCancel?(event: SyntheticEvent): void;
+  children: ReactNode;
+}
+
+export function Dialog({ title, onClose, onCancel, children }: DialogProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   useEffect(() => dialog.current?.showModal(), []);
   return (
-    <dialog ref={dialog} onClose={onClose} aria-label={title}>
+    <dialog ref={dialog} onClose={onClose} onCancel={onCancel} aria-label={title}>
       <h2>{title}</h2>
       {children}
     </dialog>

@@ -1,11 +1,11 @@
 import { useClient } from '@converge/edge/react';
 import { use } from 'react';
 import { UserContext } from '../../web/demo';
+import { Form } from '../../web/Form';
 import { useAttempt } from '../../web/Toasts';
 import { Dialog } from '../../web/ui';
 import { claimOf } from './addresses';
 import type { OpenBoard } from './boards';
-import { Form } from './Form';
 import { boardLink } from './route';
 
 /** Creates a board, or renames or deletes the given one. */

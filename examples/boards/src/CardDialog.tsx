@@ -1,13 +1,14 @@
 import { useClient, useQuery } from '@converge/edge/react';
-import { lazy, Suspense, use, useState } from 'react';
+import { lazy, Suspense, type SyntheticEvent, use, useRef, useState } from 'react';
 import { nameOf, UserContext } from '../../web/demo';
+import { ErrorBoundary } from '../../web/ErrorBoundary';
+import { Form } from '../../web/Form';
 import { useAttempt, useToast } from '../../web/Toasts';
 import { Avatar, Dialog, Icon } from '../../web/ui';
 import { type OpenBoard, useBoards } from './boards';
 import { lastRank } from './cards';
 import { formatTime } from './dates';
 import { type Card, COLUMN_IDS, COLUMNS, type ColumnId, type Comment, flatten, summaryOf } from './documents';
-import { Form } from './Form';
 
 const Description = lazy(() => import('./Description'));
 
@@ -18,8 +19,16 @@ export function CardDialog({ card, board, onClose }: { card: Card; board: OpenBo
   const targets = useBoards().boards.filter((it) => it.mayEdit || it.id === board.id);
   const handle = client.document('card', card.id);
   const [initial] = useState({ title: card.title, board: card.board, column: card.column });
+  const form = useRef<HTMLFormElement>(null);
+
+  // The description is saved as it is typed, so users expect any way of closing to keep the other fields too.
+  function submit(event: SyntheticEvent) {
+    event.preventDefault();
+    form.current?.requestSubmit();
+  }
 
   async function save(field: (name: string) => string) {
+    if (!board.mayEdit) return onClose();
     // Writing only the edited fields preserves concurrent edits of the others.
     const edited = Object.entries(initial).filter(([name, value]) => field(name) !== value);
     const patch: Partial<Card> = Object.fromEntries(edited.map(([name]) => [name, field(name)]));
@@ -31,8 +40,8 @@ export function CardDialog({ card, board, onClose }: { card: Card; board: OpenBo
   }
 
   return (
-    <Dialog title="Card" onClose={onClose}>
-      <Form onSubmit={save}>
+    <Dialog title="Card" onClose={onClose} onCancel={submit}>
+      <Form ref={form} onSubmit={save}>
         <fieldset className="fields" disabled={!board.mayEdit}>
           <label className="field wide">
             Title
@@ -40,9 +49,11 @@ export function CardDialog({ card, board, onClose }: { card: Card; board: OpenBo
           </label>
           <div className="field wide">
             Description
-            <Suspense fallback={<div className="editor loading">{summaryOf(card)}</div>}>
-              <Description card={card} mayEdit={board.mayEdit} />
-            </Suspense>
+            <ErrorBoundary message="The editor could not be loaded.">
+              <Suspense fallback={<div className="editor loading">{summaryOf(card)}</div>}>
+                <Description card={card} mayEdit={board.mayEdit} />
+              </Suspense>
+            </ErrorBoundary>
           </div>
           <label className="field">
             Board
@@ -74,11 +85,8 @@ export function CardDialog({ card, board, onClose }: { card: Card; board: OpenBo
           >
             Delete
           </button>
-          <button type="button" onClick={onClose}>
+          <button type="submit" className="primary">
             Close
-          </button>
-          <button type="submit" className="primary" disabled={!board.mayEdit}>
-            Save
           </button>
         </div>
       </Form>
@@ -92,10 +100,9 @@ function Comments({ card, board }: { card: string; board: OpenBoard }) {
   const attempt = useAttempt();
   const user = use(UserContext);
   const { rows } = useQuery({ type: 'comment', where: { 'fields.card': card }, orderBy: 'fields.at' });
-  async function add(field: (name: string) => string, form: HTMLFormElement) {
+  async function add(field: (name: string) => string) {
     const comment = { card, author: user, text: field('text'), at: new Date().toISOString() };
     await client.document('comment', crypto.randomUUID()).replace(comment);
-    form.reset();
   }
   return (
     <section className="part">
@@ -115,7 +122,10 @@ function Comments({ card, board }: { card: string; board: OpenBoard }) {
                 type="button"
                 className="quiet"
                 aria-label={`Delete the comment of ${nameOf(author)}`}
-                onClick={() => attempt(() => client.document('comment', id).delete())}
+                onClick={() =>
+                  confirm(`Delete the comment of ${nameOf(author)}?`) &&
+                  attempt(() => client.document('comment', id).delete())
+                }
               >
                 <Icon name="close" />
               </button>
@@ -123,7 +133,7 @@ function Comments({ card, board }: { card: string; board: OpenBoard }) {
           </li>
         ))}
       </ul>
-      <Form className="row" onSubmit={add}>
+      <Form className="row" isRepeated onSubmit={add}>
         <input
           name="text"
           placeholder="Write a comment"

@@ -1,10 +1,9 @@
-import type { ReactNode, Ref } from 'react';
+import type { ReactNode } from 'react';
 import { COLUMNS, type ColumnId } from './documents';
 
-export function Column(props: { column: ColumnId; count: number; ref?: Ref<HTMLElement>; children: ReactNode }) {
-  const { column, count, ref, children } = props;
+export function Column({ column, count, children }: { column: ColumnId; count: number; children: ReactNode }) {
   return (
-    <section className="column" ref={ref} data-column={column} aria-label={COLUMNS[column]}>
+    <section className="column" data-column={column} aria-label={COLUMNS[column]}>
       <h2>
         <span className="dot" />
         {COLUMNS[column]}

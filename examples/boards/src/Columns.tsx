@@ -4,13 +4,13 @@ import { move } from '@dnd-kit/helpers';
 import { DragDropProvider, useDroppable } from '@dnd-kit/react';
 import { useSortable } from '@dnd-kit/react/sortable';
 import { type ReactNode, useState } from 'react';
+import { Form } from '../../web/Form';
 import { useAttempt } from '../../web/Toasts';
 import { Icon } from '../../web/ui';
 import type { OpenBoard } from './boards';
 import { Column } from './Column';
-import { type Layout, lastRank, layoutOf, place } from './cards';
+import { type Layout, lastRank, layoutOf, place, withLast } from './cards';
 import { type Card, COLUMN_IDS, COLUMNS, type ColumnId, summaryOf } from './documents';
-import { Form } from './Form';
 
 /** A mouse or a long touch drags a card by any part of it. The keyboard uses its handle. */
 const SENSORS = [
@@ -27,7 +27,7 @@ const SENSORS = [
   KeyboardSensor,
 ];
 
-/** Where a drag ends on a card and on its column, the card decides. */
+/** Where a drag ends on a card and on the space below it, the card decides. */
 const COLUMN_PRIORITY = 1;
 
 type Named = { operation: Record<'source' | 'target', { data: { name?: string } } | null>; canceled?: boolean };
@@ -69,7 +69,11 @@ export function Columns({ board, cards, onOpen }: Props) {
       sensors={SENSORS}
       plugins={(defaults) => [...defaults, ANNOUNCER]}
       onDragStart={() => setDraft(stored)}
-      onDragOver={(event) => setDraft(move(layout, event))}
+      onDragOver={(event) => {
+        const { source, target } = event.operation;
+        const column = COLUMN_IDS.find((it) => it === target?.id);
+        setDraft(column ? withLast(layout, column, String(source?.id)) : move(layout, event));
+      }}
       onDragEnd={async ({ canceled, operation: { source } }) => {
         if (source && !canceled) await attempt(() => drop(String(source.id)));
         // The next drag may have begun while the write was stored.
@@ -94,26 +98,27 @@ function Target(props: { board: OpenBoard; column: ColumnId; count: number; chil
   const client = useClient();
   const name = COLUMNS[column];
   const { ref } = useDroppable({ id: column, collisionPriority: COLUMN_PRIORITY, data: { name } });
-  async function add(field: (name: string) => string, form: HTMLFormElement) {
+  async function add(field: (name: string) => string) {
     const card = { board: board.id, column, rank: lastRank(client, board.id, column), title: field('title') };
     await client.document('card', crypto.randomUUID()).replace(card);
-    form.reset();
   }
   return (
-    <Column ref={ref} column={column} count={count}>
+    <Column column={column} count={count}>
       <ul>{children}</ul>
-      <Form className="add" onSubmit={add}>
-        <input
-          name="title"
-          placeholder="Add a card"
-          aria-label={`Add a card to ${name}`}
-          autoComplete="off"
-          disabled={!board.mayEdit}
-        />
-        <button type="submit" aria-label={`Add to ${name}`} disabled={!board.mayEdit}>
-          <Icon name="plus" />
-        </button>
-      </Form>
+      <div className="tail" ref={ref}>
+        <Form className="add" isRepeated onSubmit={add}>
+          <input
+            name="title"
+            placeholder="Add a card"
+            aria-label={`Add a card to ${name}`}
+            autoComplete="off"
+            disabled={!board.mayEdit}
+          />
+          <button type="submit" aria-label={`Add to ${name}`} disabled={!board.mayEdit}>
+            <Icon name="plus" />
+          </button>
+        </Form>
+      </div>
     </Column>
   );
 }

@@ -37,7 +37,10 @@ export function Invitations() {
           >
             Accept
           </button>
-          <button type="button" onClick={() => attempt(() => invitation.delete())}>
+          <button
+            type="button"
+            onClick={() => confirm(`Decline the invitation to “${title}”?`) && attempt(() => invitation.delete())}
+          >
             Decline
           </button>
         </div>

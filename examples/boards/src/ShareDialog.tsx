@@ -1,12 +1,12 @@
 import { useClient, useQuery } from '@converge/edge/react';
 import { nameOf } from '../../web/demo';
+import { Form } from '../../web/Form';
 import { useAttempt } from '../../web/Toasts';
 import { Avatar, Dialog, Icon } from '../../web/ui';
 import { setAddress } from './addresses';
 import type { OpenBoard } from './boards';
 import { formatTime, isPast } from './dates';
 import { flatten, type Invitation, ROLES } from './documents';
-import { Form } from './Form';
 import { addressLink, publicLink } from './route';
 
 const DAY = 86_400_000;
@@ -64,7 +64,7 @@ function People({ board }: { board: OpenBoard }) {
   const attempt = useAttempt();
   const { rows } = useQuery({ type: 'invitation', where: { 'fields.board': board.id }, orderBy: 'fields.email' });
   const invitations = flatten<Invitation>(rows);
-  async function invite(field: (name: string) => string, form: HTMLFormElement) {
+  async function invite(field: (name: string) => string) {
     const email = field('email').toLowerCase();
     if (invitations.some((it) => it.email === email && (it.user || !isPast(it.expires))))
       throw new Error(`${email} is already invited.`);
@@ -75,11 +75,10 @@ function People({ board }: { board: OpenBoard }) {
       role: field('role') as Invitation['role'],
       expires: new Date(Date.now() + Number(field('days')) * DAY).toISOString(),
     });
-    form.reset();
   }
   return (
     <>
-      <Form className="invite" onSubmit={invite}>
+      <Form className="invite" isRepeated onSubmit={invite}>
         <label className="field">
           E-mail address
           <input name="email" type="email" placeholder="cleo@example.com" autoComplete="off" />
@@ -121,7 +120,10 @@ function People({ board }: { board: OpenBoard }) {
               type="button"
               className="quiet"
               aria-label={`Remove ${email}`}
-              onClick={() => attempt(() => client.document('invitation', id).delete())}
+              onClick={() =>
+                confirm(`Remove ${email} from “${board.title}”?`) &&
+                attempt(() => client.document('invitation', id).delete())
+              }
             >
               <Icon name="close" />
             </button>

@@ -10,6 +10,15 @@ export function layoutOf(sorted: Card[]): Layout {
   return { todo: within('todo'), doing: within('doing'), done: within('done') };
 }
 
+/** Returns a layout in which a card is the last of a column. */
+export function withLast(layout: Layout, column: ColumnId, id: string): Layout {
+  const cards = Object.values(layout).flat();
+  const without = (it: ColumnId) => layout[it].filter((card) => card.id !== id);
+  const next = { todo: without('todo'), doing: without('doing'), done: without('done') };
+  next[column].push(...cards.filter((card) => card.id === id));
+  return next;
+}
+
 /** Returns the rank after the last card of a column. */
 export function lastRank(client: Client, board: string, column: ColumnId) {
   const where = { 'fields.board': board, 'fields.column': column };

@@ -1,107 +1,25 @@
-// Runs the application in Chromium. APP_URL names a demo with unchanged sample data; BoardsTest starts one. The
-// screenshots go to the directory SCREENSHOTS, by default examples/target/screenshots.
-/** @import { BrowserContextOptions, Locator, Page } from 'playwright-core' */
+// Runs the application in Chromium.
+/** @import { Page } from 'playwright-core' */
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
-import { afterEach, test } from 'node:test';
-import { newProfile } from '../../../edge/js/test/fixture.js';
-import { eventually, LIMIT } from '../../../edge/js/test/node.js';
-import { awaitSync, checkPage, isStored, press, signIn, toggleSync } from '../../web/steps.js';
-
-const APP = process.env.APP_URL ?? assert.fail('set APP_URL to the URL of a demo with unchanged sample data');
-const SCREENSHOTS = process.env.SCREENSHOTS ?? join(import.meta.dirname, '../../target/screenshots');
-const PHONE = { viewport: { width: 390, height: 844 }, deviceScaleFactor: 2, isMobile: true, hasTouch: true };
-
-/** @type {Error[]} */
-const errors = [];
-afterEach(() => assert.deepEqual(errors.splice(0), []));
-
-/** Opens a URL on a device of its own. @param {string} url @param {BrowserContextOptions} [options] */
-async function open(url, options) {
-  const page = await (await newProfile({ reducedMotion: 'reduce', ...options })).newPage();
-  page.setDefaultTimeout(LIMIT);
-  page.on('pageerror', (error) => errors.push(error));
-  page.on('dialog', (dialog) => dialog.accept());
-  await page.goto(url);
-  // A page that is loading while the service worker activates is never controlled by it.
-  await page.waitForFunction(() => navigator.serviceWorker.controller);
-  return page;
-}
-
-/** @param {string} name @param {string} [hash] @param {BrowserContextOptions} [options] */
-async function device(name, hash = '', options = {}) {
-  const page = await open(`${APP}/${hash}`, options);
-  await signIn(page, name);
-  return page;
-}
-
-/** Checks a page and takes its picture. @param {Page} page @param {string} name */
-async function shoot(page, name) {
-  await page.mouse.move(0, 0);
-  await page.screenshot({ path: join(SCREENSHOTS, `boards-${name}.png`) });
-  await checkPage(page, 'main, dialog');
-}
-
-/** @param {Page} page @param {string} title */
-const tileOf = (page, title) => page.locator('.tile:not([inert])', { hasText: title });
-
-/** @param {Page} page @param {string} column */
-const titlesOf = (page, column) =>
-  page.locator(`[data-column=${column}] .tile:not([inert]) > :first-child`).allTextContents();
-
-/** @param {Page} page @param {string} column @param {string[]} titles */
-const awaitColumn = (page, column, titles) => eventually(() => titlesOf(page, column), titles);
-
-/** @param {Page} page @param {string} title */
-async function openBoard(page, title) {
-  await page.getByRole('navigation').getByRole('link', { name: title }).click();
-  await page.getByRole('heading', { name: title }).waitFor();
-}
-
-/** Submits a form by one of its fields, and waits until it has been stored. @param {Page} page @param {string} label @param {string} text */
-async function enter(page, label, text) {
-  const input = page.getByLabel(label, { exact: true });
-  await input.fill(text);
-  await input.press('Enter');
-  await page.locator('form[aria-busy=true]').waitFor({ state: 'detached' });
-}
-
-/** @param {Page} page @param {string} title @param {...string} cards */
-async function createBoard(page, title, ...cards) {
-  await press(page, 'New board');
-  await enter(page, 'Title', title);
-  await page.getByRole('heading', { name: title }).waitFor();
-  for (const card of cards) await enter(page, 'Add a card to To do', card);
-}
-
-/** @param {Locator} locator @param {number} height the share of its height */
-async function pointIn(locator, height = 0.5) {
-  const box = (await locator.boundingBox()) ?? assert.fail('not visible');
-  return { x: box.x + box.width / 2, y: box.y + box.height * height };
-}
-
-/** Waits until a drag has been announced to screen readers. Earlier moves are ignored. @param {Page} page */
-const awaitDrag = (page) =>
-  page.locator('[aria-live]', { hasText: /Picked up|Moved to/ }).waitFor({ state: 'attached' });
-
-/**
- * Drags a card with the mouse, and drops it once a column has the expected order.
- * @param {Page} page @param {string} title @param {{x: number, y: number}} to @param {string} column @param {string[]} titles
- */
-async function drag(page, title, to, column, titles) {
-  const from = await pointIn(tileOf(page, title));
-  await page.mouse.move(from.x, from.y);
-  await page.mouse.down();
-  await page.mouse.move(from.x + 8, from.y);
-  await awaitDrag(page);
-  await page.mouse.move(to.x, to.y);
-  await awaitColumn(page, column, titles);
-  await page.mouse.up();
-  await page.locator('[data-dnd-dragging]').waitFor({ state: 'detached' });
-}
-
-/** @param {Page} page */
-const editorOf = (page) => page.getByRole('textbox', { name: 'Description' });
+import { test } from 'node:test';
+import { eventually } from '../../../edge/js/test/node.js';
+import { awaitSync, isStored, press, toggleSync } from '../../web/steps.js';
+import {
+  awaitColumn,
+  awaitDrag,
+  createBoard,
+  device,
+  drag,
+  editorOf,
+  enter,
+  open,
+  openBoard,
+  PHONE,
+  pointIn,
+  shoot,
+  tileOf,
+  titlesOf,
+} from './pages.js';
 
 /** Returns the HTML of the open description, without the cursors of others. @param {Page} page */
 const descriptionOf = (page) => editorOf(page).evaluate((element) => Reflect.get(element, 'editor').getHTML());
@@ -193,7 +111,7 @@ test('two users and an anonymous reader see a board, and a card takes its commen
   await openBoard(ann, 'Ideas');
   await press(ann, 'Reward referrals');
   await ann.getByRole('combobox', { name: 'Board' }).selectOption({ label: 'Product launch' });
-  await press(ann, 'Save');
+  await press(ann, 'Close');
   await tileOf(reader, 'Reward referrals').waitFor();
   await press(bob, 'Reward referrals');
   await bob.getByText('Ask finance what this would cost.').waitFor();
@@ -205,7 +123,7 @@ test('two users and an anonymous reader see a board, and a card takes its commen
   await press(ann, 'Reward referrals');
   await ann.getByText('About 3% of revenue.').waitFor();
   await ann.getByRole('combobox', { name: 'Board' }).selectOption({ label: 'Ideas' });
-  await press(ann, 'Save');
+  await press(ann, 'Close');
   for (const page of [bob, reader]) await tileOf(page, 'Reward referrals').waitFor({ state: 'detached' });
   await eventually(() => isStored(bob, 'Ask finance'), false);
 
@@ -288,7 +206,7 @@ test('an invited user gets a role, and a change beyond it is shown as refused', 
   await toggleSync(cleo, 'Offline');
   await press(cleo, 'Book the venue');
   await editorOf(cleo).fill('The lake house is free in May.');
-  await press(cleo, 'Save');
+  await press(cleo, 'Close');
   await ann.getByLabel('Role of cleo@example.com').selectOption('viewer');
   await eventually(() => ann.getByLabel('Role of cleo@example.com').inputValue(), 'viewer');
   await awaitSync(ann, 'Synced');

@@ -19,7 +19,8 @@ export function App({ user }: { user: string }) {
       </header>
       <main>
         <Refusals />
-        <button type="button" onClick={create}>
+        {/* A double click creates only one note. */}
+        <button type="button" onClick={({ detail }) => detail < 2 && create()}>
           New note
         </button>
         {rows.length === 0 && <p>{isComplete ? 'No notes yet. Create one, and share it.' : 'Loading…'}</p>}

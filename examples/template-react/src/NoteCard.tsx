@@ -20,6 +20,10 @@ export function NoteCard({ id, user }: { id: string; user: string }) {
     if (!guests.includes(address)) note.patch({ guests: [...guests, address] });
   }
 
+  function unshare(guest: string) {
+    if (confirm(`Stop sharing this note with ${guest}?`)) note.patch({ guests: guests.filter((it) => it !== guest) });
+  }
+
   return (
     <article className="card">
       <input
@@ -35,11 +39,7 @@ export function NoteCard({ id, user }: { id: string; user: string }) {
           {guests.map((guest) => (
             <div className="row" key={guest}>
               <p>Shared with {guest}</p>
-              <button
-                type="button"
-                className="quiet"
-                onClick={() => note.patch({ guests: guests.filter((it) => it !== guest) })}
-              >
+              <button type="button" className="quiet" onClick={() => unshare(guest)}>
                 Remove
               </button>
             </div>

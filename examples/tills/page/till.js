@@ -1,4 +1,4 @@
-/** @import { Row } from '@converge/edge' */
+/** @import { CodedError, Row } from '@converge/edge' */
 /** @typedef {{ till: number, items: string, cents: number, at: string, isServed: boolean }} Order */
 import { EdgeClient } from '@converge/edge';
 import { escrow, shareOf } from '@converge/edge/escrow';
@@ -7,6 +7,15 @@ import { terminal } from '@converge/edge/terminal';
 const MENU = { Espresso: 240, Cappuccino: 360, Tea: 280, Lemonade: 320, Croissant: 260, 'Carrot cake': 420 };
 /** The one item that can run out. Its stock is an escrow, of which the hub holds a share. */
 const CAKE = { name: 'Carrot cake', id: 'harbour/carrot-cake' };
+/** The number of orders to show. Older ones stay until they are served. */
+const LATEST = 20;
+const NO_CAKE = 'There is not enough carrot cake left here. Nothing was charged.';
+/** The client's messages are for developers, so the expected errors have their own. @type {Record<string, string>} */
+const MESSAGES = {
+  'held-elsewhere': NO_CAKE,
+  'sold-out': NO_CAKE,
+  'hub-unreachable': 'This till cannot reach the hub. Check the network, and try again.',
+};
 const till = new URLSearchParams(location.search).get('till') === '2' ? 2 : 1;
 /** @type {[string, number][]} */
 let basket = [];
@@ -18,14 +27,15 @@ const find = (selector, parent = document) => /** @type {HTMLButtonElement} */ (
 const price = (cents) => (cents / 100).toLocaleString('en', { style: 'currency', currency: 'EUR' });
 const total = () => basket.reduce((sum, [, cents]) => sum + cents, 0);
 const slicesInBasket = () => basket.filter(([name]) => name === CAKE.name).length;
-/** @param {Error} [error] */
-const report = (error) => find('#error').replaceChildren(error?.message ?? '');
+/** Shows an error, or removes the last one. @param {Partial<CodedError>} error */
+const report = ({ code = '', refusalCode = code, message = '' } = {}) =>
+  find('#error').replaceChildren(MESSAGES[refusalCode] ?? message);
 
 /** A terminal has no data of its own, so it opens only while it reaches the hub. */
 async function open() {
   for (;;) {
     try {
-      const options = terminal(`ws://${location.host}`, { token: `demo-${till}` });
+      const options = terminal(location.origin.replace('http', 'ws'), { token: `demo-${till}` });
       return await EdgeClient.open({ ...options, documents: ['order'], types: { escrow } });
     } catch (error) {
       report(/** @type {Error} */ (error));
@@ -41,8 +51,14 @@ function itemsOf() {
     .join(', ');
 }
 
-function showBasket(next = basket) {
+/** @param {typeof basket} next */
+function setBasket(next) {
   basket = next;
+  report();
+  showBasket();
+}
+
+function showBasket() {
   find('#basket').textContent = itemsOf() || 'Choose from the menu.';
   find('#charge').textContent = basket.length ? `Charge ${price(total())}` : 'Charge';
   find('#charge').disabled = find('#clear').disabled = isCharging || !basket.length;
@@ -70,8 +86,7 @@ async function charge() {
       batch.document('order', `harbour/${crypto.randomUUID()}`).replace(order);
       if (amount) batch.entity('escrow', CAKE.id).write({ command: 'take', amount });
     });
-    basket = [];
-    report();
+    setBasket([]);
   } catch (error) {
     report(/** @type {Error} */ (error));
   }
@@ -79,25 +94,30 @@ async function charge() {
   showBasket();
 }
 
+/** @param {string} id */
+const serve = (id) =>
+  client
+    .document('order', id)
+    .patch({ isServed: true })
+    .then(() => report(), report);
+
 /** @param {Row<Order>} order */
 function rowOf({ id, pending, value: { fields } }) {
   const row = document.importNode(/** @type {HTMLTemplateElement} */ (document.getElementById('order')).content, true);
-  const time = new Date(fields.at ?? 0).toLocaleTimeString('en', { timeStyle: 'short' });
+  const at = new Date(fields.at ?? 0);
+  const isToday = at.toDateString() === new Date().toDateString();
+  const time = at.toLocaleString('en', { dateStyle: isToday ? undefined : 'medium', timeStyle: 'short' });
   find('.avatar', row).textContent = `T${fields.till}`;
   find('.avatar', row).dataset.color = String(fields.till);
   find('strong', row).textContent = fields.items ?? '';
   find('small', row).textContent = `${price(fields.cents ?? 0)} · ${time}`;
   find('.badge', row).textContent = pending ? 'On the hub' : 'At head office';
   find('.badge', row).classList.toggle('synced', !pending);
-  Object.assign(find('button', row), {
-    textContent: fields.isServed ? 'Served' : 'Serve',
-    disabled: fields.isServed,
-    onclick: () =>
-      client
-        .document('order', id)
-        .patch({ isServed: true })
-        .then(() => report(), report),
-  });
+  const button = find('button', row);
+  button.textContent = fields.isServed ? 'Served' : 'Serve';
+  button.disabled = Boolean(fields.isServed);
+  // The second click of a double click would serve the order that has moved under the pointer.
+  button.onclick = ({ detail }) => detail < 2 && serve(id);
   return row;
 }
 
@@ -106,7 +126,8 @@ function showOrders(orders) {
   const waiting = orders.filter(({ pending }) => pending).length;
   const state = waiting ? `Waiting for the uplink: ${waiting}` : 'The head office has them all.';
   find('#summary').textContent = orders.length ? state : 'No orders yet.';
-  find('#orders').replaceChildren(...orders.map(rowOf));
+  const shown = orders.filter(({ value }, index) => index < LATEST || !value.fields.isServed);
+  find('#orders').replaceChildren(...shown.map(rowOf));
 }
 
 function showLink() {
@@ -127,14 +148,14 @@ report();
 for (const [name, cents] of Object.entries(MENU)) {
   const button = Object.assign(document.createElement('button'), {
     name,
-    onclick: () => showBasket([...basket, [name, cents]]),
+    onclick: () => setBasket([...basket, [name, cents]]),
   });
   button.append(name, Object.assign(document.createElement('small'), { textContent: price(cents) }));
   find('#menu').append(button);
 }
-find('#clear').onclick = () => showBasket([]);
+find('#clear').onclick = () => setBasket([]);
 find('#charge').onclick = charge;
-client.watch({ type: 'order', orderBy: 'fields.at', descending: true, limit: 20 }, showOrders);
+client.watch({ type: 'order', orderBy: 'fields.at', descending: true }, showOrders);
 client.entity('escrow', CAKE.id).watch(showCake);
 client.on('status', showLink);
 client.on('refused', ({ why }) => report(new Error(`The head office refused a change: ${why}`)));

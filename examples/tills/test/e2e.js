@@ -6,14 +6,16 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { newProfile, openPage } from '../../../edge/js/test/fixture.js';
 import { eventually, post } from '../../../edge/js/test/node.js';
-import { checkPage, press } from '../../web/steps.js';
+import { checkPage, DELAYS, press } from '../../web/steps.js';
+import { startHttps } from './https.js';
 
 const APP = process.env.APP_URL ?? assert.fail('set APP_URL to the URL of a demo without orders');
 const SCREENSHOTS = process.env.SCREENSHOTS ?? join(import.meta.dirname, '../../target/screenshots');
 const PHONE = { viewport: { width: 390, height: 844 }, deviceScaleFactor: 2, isMobile: true, hasTouch: true };
 
 /** @param {number} till @param {BrowserContextOptions} options */
-const open = async (till, options) => openPage(await newProfile(options), `${APP}/?till=${till}`);
+const open = async (till, options, origin = APP) =>
+  openPage(await newProfile({ ignoreHTTPSErrors: true, ...options }), `${origin}/?till=${till}`);
 
 /** @param {Page} page @param {string[]} items */
 async function sell(page, ...items) {
@@ -56,3 +58,58 @@ test('two tills share their orders while the uplink is cut, and the head office 
   const { sold, available } = (await post('/v1/entities/escrow/harbour%2Fcarrot-cake')).state;
   assert.deepEqual({ sold, available }, { sold: 3, available: 9 });
 });
+
+for (const [link, origin] of [
+  ['HTTP', APP],
+  ...(await Promise.all(
+    DELAYS.map(async (delay) => [`HTTPS with a delay of ${delay} ms`, await startHttps(APP, delay)]),
+  )),
+]) {
+  test(`all 24 orders of an outage are counted, and the oldest can be served, over ${link}`, async () => {
+    const page = await open(1, {}, origin);
+    await page.getByText('The head office has them all.').waitFor();
+    await press(page, 'Cut the uplink');
+    await page.getByText('No uplink').waitFor();
+    try {
+      await sell(page, 'Lemonade');
+      for (let count = 1; count < 24; count++) await sell(page, 'Tea');
+      await page.getByText('Waiting for the uplink: 24').waitFor();
+      const oldest = page.getByRole('listitem').filter({ hasText: 'Lemonade' });
+      const unserved = page.getByRole('button', { name: 'Serve', exact: true });
+      const before = await unserved.count();
+      await oldest.getByRole('button').dblclick({ delay: 100 });
+      await oldest.waitFor({ state: 'detached' });
+      assert.equal(await unserved.count(), before - 1);
+    } finally {
+      await press(page, 'Restore the uplink');
+    }
+    await page.getByText('The head office has them all.').waitFor();
+  });
+
+  test(`the till that loses the last slice says so until its order is cleared, over ${link}`, async () => {
+    await post('/v1/entities/escrow/harbour%2Fcarrot-cake', { command: 'add', amount: 3 });
+    const tills = [await open(1, PHONE, origin), await open(2, PHONE, origin)];
+    const [first = assert.fail(), second = assert.fail()] = tills;
+    await first.getByText('3 left').waitFor();
+    await press(first, 'Cut the uplink');
+    await first.getByText('No uplink').waitFor();
+    try {
+      await sell(first, 'Carrot cake', 'Carrot cake');
+      for (const page of tills) await page.getByRole('button', { name: '1 left' }).click();
+      await Promise.all(tills.map((page) => page.getByRole('button', { name: 'Charge' }).click()));
+      const alerts = () =>
+        Promise.all(tills.map((page) => page.getByRole('alert', { includeHidden: true }).textContent()));
+      await eventually(
+        async () => (await alerts()).sort(),
+        ['', 'There is not enough carrot cake left here. Nothing was charged.'],
+      );
+      const loser = (await alerts())[0] ? first : second;
+      await loser.screenshot({ path: join(SCREENSHOTS, 'tills-last-slice.png') });
+      await press(loser, 'Clear');
+      assert.deepEqual(await alerts(), ['', '']);
+    } finally {
+      await press(first, 'Restore the uplink');
+    }
+    await first.getByText('The head office has them all.').waitFor();
+  });
+}

@@ -21,7 +21,10 @@ export function Invitations() {
           <button type="button" className="primary" onClick={() => attempt(() => member.patch({ accepted: true }))}>
             Accept
           </button>
-          <button type="button" onClick={() => attempt(() => member.delete())}>
+          <button
+            type="button"
+            onClick={() => confirm(`Decline the invitation to team ${team}?`) && attempt(() => member.delete())}
+          >
             Decline
           </button>
         </div>

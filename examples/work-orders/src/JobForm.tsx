@@ -1,6 +1,7 @@
 import { useClient } from '@converge/edge/react';
-import { type SubmitEvent, useId, useState } from 'react';
-import { type Failure, reasonOf } from '../../web/Toasts';
+import { useId, useState } from 'react';
+import { Form } from '../../web/Form';
+import type { Failure } from '../../web/Toasts';
 import { Dialog } from '../../web/ui';
 import { today } from './dates';
 import type { JobView } from './documents';
@@ -9,6 +10,8 @@ import { jobLink } from './route';
 
 const LABELS = { title: 'Title', site: 'Site', due: 'Due date' } as const;
 const NAMES = ['title', 'site', 'due'] as const;
+
+const errorAt = (name: string, failure?: Failure) => failure?.errors?.find(({ path }) => path === `/${name}`)?.message;
 
 /** Creates a job, or edits the given one. */
 export function JobForm({ job, onClose }: { job?: JobView; onClose: () => void }) {
@@ -23,8 +26,7 @@ export function JobForm({ job, onClose }: { job?: JobView; onClose: () => void }
   const [team, setTeam] = useState(ledTeams[0] ?? '');
   const [failure, setFailure] = useState<Failure>();
 
-  async function save(event: SubmitEvent) {
-    event.preventDefault();
+  async function save() {
     const id = job?.id ?? crypto.randomUUID();
     const fields = { ...draft, title: draft.title.trim() };
     // Writing only the edited fields preserves concurrent edits of the others.
@@ -36,13 +38,14 @@ export function JobForm({ job, onClose }: { job?: JobView; onClose: () => void }
       onClose();
     } catch (error) {
       setFailure(error as Failure);
+      // The form shows the errors that belong to no field.
+      if (!NAMES.some((name) => errorAt(name, error as Failure))) throw error;
     }
   }
 
-  const errorAt = (name: string) => failure?.errors?.find(({ path }) => path === `/${name}`)?.message;
   return (
     <Dialog title={job ? 'Edit job' : 'New job'} onClose={onClose}>
-      <form onSubmit={save} noValidate>
+      <Form onSubmit={save}>
         {NAMES.map((name) => (
           <div key={name}>
             <label className="field">
@@ -50,13 +53,13 @@ export function JobForm({ job, onClose }: { job?: JobView; onClose: () => void }
               <input
                 type={name === 'due' ? 'date' : 'text'}
                 value={draft[name]}
-                aria-invalid={Boolean(errorAt(name))}
+                aria-invalid={Boolean(errorAt(name, failure))}
                 aria-describedby={formId + name}
                 onChange={(event) => setDraft({ ...draft, [name]: event.target.value })}
               />
             </label>
             <p className="error" id={formId + name} aria-live="polite">
-              {errorAt(name)}
+              {errorAt(name, failure)}
             </p>
           </div>
         ))}
@@ -70,7 +73,6 @@ export function JobForm({ job, onClose }: { job?: JobView; onClose: () => void }
             </select>
           </label>
         )}
-        {failure && !NAMES.some(errorAt) && <p className="error">{reasonOf(failure)}</p>}
         <div className="actions">
           <button type="button" onClick={onClose}>
             Cancel
@@ -79,7 +81,7 @@ export function JobForm({ job, onClose }: { job?: JobView; onClose: () => void }
             Save
           </button>
         </div>
-      </form>
+      </Form>
     </Dialog>
   );
 }

@@ -1,6 +1,6 @@
 import { useClient } from '@converge/edge/react';
-import type { SubmitEvent } from 'react';
 import { nameOf } from '../../web/demo';
+import { Form } from '../../web/Form';
 import { useAttempt } from '../../web/Toasts';
 import { Avatar, Empty } from '../../web/ui';
 import { USERS } from './demo';
@@ -32,7 +32,8 @@ function Team({ team }: { team: string }) {
   const members = all.filter((member) => member.team === team);
   const isLead = ledTeams.includes(team);
   const outsiders = Object.keys(USERS).filter((user) => !members.some((member) => member.user === user));
-  const remove = (id: string) => attempt(() => client.document('member', id).delete());
+  const remove = (id: string, question: string) =>
+    confirm(question) && attempt(() => client.document('member', id).delete());
   return (
     <section className="card" aria-label={`Team ${team}`}>
       <h2>Team {team}</h2>
@@ -46,12 +47,19 @@ function Team({ team }: { team: string }) {
             </span>
             {!accepted && <em className="badge">Invited</em>}
             {isLead && user !== self && (
-              <button type="button" aria-label={`Remove ${nameOf(user)}`} onClick={() => remove(id)}>
+              <button
+                type="button"
+                aria-label={`Remove ${nameOf(user)}`}
+                onClick={() => remove(id, `Remove ${nameOf(user)} from team ${team}?`)}
+              >
                 Remove
               </button>
             )}
             {!isLead && user === self && (
-              <button type="button" onClick={() => remove(id)}>
+              <button
+                type="button"
+                onClick={() => remove(id, `Leave team ${team}? You will need a new invitation to return.`)}
+              >
                 Leave
               </button>
             )}
@@ -65,15 +73,12 @@ function Team({ team }: { team: string }) {
 
 function Invite({ team, users }: { team: string; users: string[] }) {
   const client = useClient();
-  const attempt = useAttempt();
-  function invite(event: SubmitEvent<HTMLFormElement>) {
-    event.preventDefault();
-    const { user, role } = Object.fromEntries(new FormData(event.currentTarget)) as Pick<Member, 'user' | 'role'>;
-    const member = client.document('member', crypto.randomUUID());
-    attempt(() => member.replace({ team, user, role, accepted: false }));
+  function invite(field: (name: string) => string) {
+    const member = { team, user: field('user'), role: field('role') as Member['role'], accepted: false };
+    return client.document('member', crypto.randomUUID()).replace(member);
   }
   return (
-    <form onSubmit={invite}>
+    <Form onSubmit={invite}>
       <label className="field">
         Person
         <select name="user">
@@ -97,6 +102,6 @@ function Invite({ team, users }: { team: string; users: string[] }) {
       <button type="submit" className="primary">
         Invite
       </button>
-    </form>
+    </Form>
   );
 }

@@ -1,5 +1,5 @@
 const DAY = 86_400_000;
-const SHORT = new Intl.DateTimeFormat('en', { weekday: 'short', month: 'short', day: 'numeric', timeZone: 'UTC' });
+const SHORT = { weekday: 'short', month: 'short', day: 'numeric', timeZone: 'UTC' } as const;
 const NEAR: Record<number, string> = { [-1]: 'Yesterday', 0: 'Today', 1: 'Tomorrow' };
 
 /** Returns the local date, such as `2030-01-31`. */
@@ -7,5 +7,7 @@ export const today = () => new Date(Date.now() - new Date().getTimezoneOffset() 
 
 export function formatDate(date: string) {
   const time = Date.parse(date);
-  return Number.isNaN(time) ? date : (NEAR[(time - Date.parse(today())) / DAY] ?? SHORT.format(time));
+  if (Number.isNaN(time)) return date;
+  const year = date.startsWith(today().slice(0, 4)) ? undefined : 'numeric';
+  return NEAR[(time - Date.parse(today())) / DAY] ?? new Date(time).toLocaleDateString('en', { ...SHORT, year });
 }

@@ -32,6 +32,7 @@ async function openApp() {
   const page = await (await newProfile()).newPage();
   page.setDefaultTimeout(LIMIT);
   page.on('pageerror', (error) => errors.push(error));
+  page.on('dialog', (dialog) => dialog.accept());
   await page.goto(APP);
   // A page that is loading while the service worker activates is never controlled by it.
   await page.waitForFunction(() => navigator.serviceWorker.controller);

@@ -13,6 +13,6 @@ import org.junit.jupiter.api.io.TempDir;
 class BoardsTest {
   @Test
   void twoUsersAndAnAnonymousReaderShareBoardsInChromium(@TempDir Path directory) throws Exception {
-    InChromium.run(new Boards(), "boards/test/e2e.js", directory);
+    InChromium.run(new Boards(), directory, "boards/test/e2e.js", "boards/test/input.e2e.js");
   }
 }

@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -39,11 +40,13 @@ class TillsTest {
         example.join(100);
       }
       assertThat(out.toString()).contains("Open http://");
-      ProcessBuilder test = new ProcessBuilder("node", "--test-reporter=spec", "tills/test/e2e.js");
-      test.environment().put("APP_URL", "http://127.0.0.1:" + port);
-      test.environment().put("CONVERGE_URL", "http://127.0.0.1:" + (port + 1));
-      test.environment().put("CHROMIUM", InChromium.chromium().orElseThrow().toString());
-      assertPasses(test, directory);
+      Map<String, String> urls =
+          Map.of(
+              "APP_URL",
+              "http://127.0.0.1:" + port,
+              "CONVERGE_URL",
+              "http://127.0.0.1:" + (port + 1));
+      InChromium.assertPasses("tills/test/e2e.js", urls, directory);
     } finally {
       // The example ends with its hub.
       ProcessHandle.current()
@@ -51,18 +54,6 @@ class TillsTest {
           .filter(child -> child.info().commandLine().orElse("").contains(directory.toString()))
           .forEach(ProcessHandle::destroy);
       example.join();
-    }
-  }
-
-  private static void assertPasses(ProcessBuilder builder, Path directory) throws Exception {
-    Path log = directory.resolve("node.js.log");
-    Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
-    try {
-      boolean passed = process.waitFor(5, TimeUnit.MINUTES) && process.exitValue() == 0;
-      assertThat(passed).as("%s", Files.readString(log)).isTrue();
-    } finally {
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
-      process.destroyForcibly();
     }
   }
 }

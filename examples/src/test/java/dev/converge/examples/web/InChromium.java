@@ -8,6 +8,7 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -18,27 +19,34 @@ import java.util.stream.Stream;
 public final class InChromium {
   private InChromium() {}
 
-  /** Starts the example with new data in a directory, and asserts that a script's tests pass. */
-  public static void run(WebExample example, String script, Path directory) throws Exception {
+  /** Starts the example with new data in a directory, and asserts that the scripts' tests pass. */
+  public static void run(WebExample example, Path directory, String... scripts) throws Exception {
     assumeTrue(
         Files.isDirectory(Path.of("../node_modules/playwright-core")),
         "needs Node.js, and 'npm ci' in the root of the repository");
-    Optional<Path> chromium = chromium();
-    assumeTrue(chromium.isPresent(), "needs Chromium on the PATH");
-    Path log = directory.resolve("node.js.log");
+    assumeTrue(chromium().isPresent(), "needs Chromium on the PATH");
     int port = FreePorts.row(3, new Random());
     try (Demo demo = Demo.start(example, port, directory.resolve("data"), List.of())) {
-      ProcessBuilder builder = new ProcessBuilder("node", "--test-reporter=spec", script);
-      builder.environment().put("APP_URL", demo.url().toString());
-      builder.environment().put("CHROMIUM", chromium.orElseThrow().toString());
-      Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
-      try {
-        boolean passed = process.waitFor(8, TimeUnit.MINUTES) && process.exitValue() == 0;
-        assertThat(passed).as("%s", Files.readString(log)).isTrue();
-      } finally {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
+      for (String script : scripts) {
+        assertPasses(script, Map.of("APP_URL", demo.url().toString()), directory);
       }
+    }
+  }
+
+  /** Runs a script with further environment variables, and asserts that its tests pass. */
+  public static void assertPasses(String script, Map<String, String> variables, Path directory)
+      throws Exception {
+    Path log = directory.resolve("node.js.log");
+    ProcessBuilder builder = new ProcessBuilder("node", "--test-reporter=spec", script);
+    builder.environment().putAll(variables);
+    builder.environment().put("CHROMIUM", chromium().orElseThrow().toString());
+    Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    try {
+      boolean passed = process.waitFor(8, TimeUnit.MINUTES) && process.exitValue() == 0;
+      assertThat(passed).as("%s", Files.readString(log)).isTrue();
+    } finally {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly();
     }
   }
 

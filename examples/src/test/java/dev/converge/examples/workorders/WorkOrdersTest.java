@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 class WorkOrdersTest {
   @Test
   void twoUsersWorkTogetherInChromium(@TempDir Path directory) throws Exception {
-    InChromium.run(new WorkOrders(), "work-orders/test/e2e.js", directory);
+    InChromium.run(
+        new WorkOrders(), directory, "work-orders/test/e2e.js", "work-orders/test/input.e2e.js");
   }
 }
