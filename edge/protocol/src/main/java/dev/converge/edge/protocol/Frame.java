@@ -7,6 +7,7 @@ import dev.converge.edge.protocol.internal.EntityState;
 import dev.converge.edge.protocol.internal.Filter;
 import dev.converge.edge.protocol.internal.GroupSums;
 import dev.converge.edge.protocol.internal.Limits;
+import dev.converge.edge.protocol.internal.Loss;
 import dev.converge.edge.protocol.internal.Parts;
 import dev.converge.edge.protocol.internal.WriteItem;
 import java.util.ArrayDeque;
@@ -194,6 +195,7 @@ public sealed interface Frame {
    * @param digest of the states that the device holds at {@code from}, or null
    * @param holds ids that the device holds although a {@link Sum} differs; those that the user may
    *     not read are sent as gone
+   * @param check entities in which to look for lost writes, although they may not have changed
    */
   record Got(
       long ask,
@@ -202,7 +204,8 @@ public sealed interface Frame {
       long delay,
       int room,
       @Nullable Digest digest,
-      List<Filter> holds)
+      List<Filter> holds,
+      List<Loss.Check> check)
       implements Frame {
     /** The most ids in {@link #holds}. */
     public static final int MAX_HOLDS = 1_000;
@@ -210,6 +213,19 @@ public sealed interface Frame {
     public Got {
       behind = List.copyOf(behind);
       holds = List.copyOf(holds);
+      check = List.copyOf(check);
+    }
+
+    /** Creates a request that does not look for lost writes. */
+    public Got(
+        long ask,
+        @Nullable String from,
+        List<Filter> behind,
+        long delay,
+        int room,
+        @Nullable Digest digest,
+        List<Filter> holds) {
+      this(ask, from, behind, delay, room, digest, holds, List.of());
     }
 
     /** Creates a request that has no ids checked. */
@@ -412,6 +428,13 @@ public sealed interface Frame {
     public Verdicts {
       items = List.copyOf(items);
       safe = List.copyOf(safe);
+    }
+  }
+
+  /** From the gateway, before {@link Changes}: what has become of accepted writes. */
+  record Lost(List<Loss> items) implements Frame {
+    public Lost {
+      items = List.copyOf(items);
     }
   }
 

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.entity.internal.builtin.Document;
 import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.EntitySource;
@@ -17,11 +18,13 @@ import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.replica.threads.Failures;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -85,6 +88,16 @@ final class Ancestors {
       throw new Unread(key);
     }
     return user.with(book.grantable(groups.join()));
+  }
+
+  /** Returns the keys of the deleted documents that were read, sorted. */
+  List<String> deleted() {
+    return reads.entrySet().stream()
+        .filter(it -> it.getValue().state() == Future.State.SUCCESS)
+        .filter(it -> it.getValue().join().status() == Document.Status.DELETED)
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
   }
 
   /** Reads an entity and its ancestors, unless that was done before. */

@@ -158,12 +158,39 @@ final class CelAccessRules implements AccessRules {
     if (user == null && !book.checksAll(name)) {
       return ref;
     }
-    if (user == null || (book.parentOf(name) == null && !book.hasGrantsBelow(name))) {
+    if (user == null || isAlone(name)) {
       CommandGuard<S> guard = guardOf(name, id, user, ancestors(from));
       return Guardable.guard(ref, () -> completedFuture(guard));
     }
     return new ChildRef<>(
         ref, Keys.key(name, id), () -> ancestors(from), read -> guardOf(name, id, user, read));
+  }
+
+  @Override
+  public <C, E, S, T> CompletionStage<T> guardOffline(
+      HostedType<C, E, S> type,
+      String id,
+      @Nullable User user,
+      EntitySource from,
+      Function<EntityRef<C, E, S>, CompletionStage<T>> write) {
+    if (user == null) {
+      return write.apply(guard(type, id, null, from));
+    }
+    String name = type.type().name();
+    String key = Keys.key(name, id);
+    Ancestors read = ancestors(from);
+    Deletions deletions = new Deletions(book, read, user);
+    EntityRules rules = new EntityRules(book, name, id, above -> deletions.shownTo(key, above));
+    CommandGuard<S> guard = new WriteGuard<>(rules, states, read, isLagging, user, (_, _) -> {});
+    EntityRef<C, E, S> ref =
+        isAlone(name)
+            ? guard(type, id, user, from)
+            : new ChildRef<>(from.get(type.type(), id), key, () -> read, _ -> guard);
+    return deletions.explain(List.of(key), write.apply(ref));
+  }
+
+  private boolean isAlone(String type) {
+    return book.parentOf(type) == null && !book.hasGrantsBelow(type);
   }
 
   @Override
@@ -176,10 +203,12 @@ final class CelAccessRules implements AccessRules {
     Ancestors read = ancestors(from);
     List<String> children =
         keys.stream().filter(key -> book.parentOf(Keys.typeOf(key)) != null).toList();
-    return Ancestors.retrying(
-        Ancestors.RETRIES_PER_WRITE * keys.size(),
-        missing -> read.loadAll(children).thenCompose(_ -> read.load(missing)),
-        () -> attempt.apply(guardsOf(keys, user, read)));
+    CompletionStage<T> result =
+        Ancestors.retrying(
+            Ancestors.RETRIES_PER_WRITE * keys.size(),
+            missing -> read.loadAll(children).thenCompose(_ -> read.load(missing)),
+            () -> attempt.apply(guardsOf(keys, user, read)));
+    return user == null ? result : new Deletions(book, read, user).explain(keys, result);
   }
 
   private List<@Nullable CommandGuard<?>> guardsOf(

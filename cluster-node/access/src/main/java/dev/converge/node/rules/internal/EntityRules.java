@@ -82,6 +82,11 @@ public record EntityRules(
         && holds(RuleKind.RESTORE, user, deleted);
   }
 
+  /** Returns whether a user could read a document before its deletion. */
+  boolean wasReader(User user, Content deleted) {
+    return mayRead(former(user, deleted), deleted);
+  }
+
   private User former(User user, Content deleted) {
     return user.with(book.granted(user, type, id, Content.live(deleted.doc())));
   }

@@ -7,6 +7,7 @@ import com.google.common.hash.Hashing;
 import dev.converge.entity.internal.builtin.Document.Status;
 import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
+import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.config.Problem;
 import dev.converge.node.config.internal.AccessSettings;
@@ -54,6 +55,7 @@ public final class RuleBook {
   private final Set<String> related = new HashSet<>();
   private final Map<String, DocumentSchema> schemas = new HashMap<>();
   private final Set<String> writtenWhole = new HashSet<>();
+  private final Set<String> yielding = new HashSet<>();
   private final Set<String> types;
   private final String hash;
   private final PartitionLayout layout;
@@ -76,6 +78,12 @@ public final class RuleBook {
         DocumentTypeConfig document = documents.get(type);
         if (document != null && document.resolver() == Resolver.LAST_WRITER_WINS) {
           writtenWhole.add(type);
+        }
+        if (document != null
+            && (document.onDeleteUpdate() == OnDeleteUpdate.UPDATE_WINS
+                || document.resolver() == Resolver.LAST_EDIT_WINS
+                || document.resolver() == Resolver.MANUAL)) {
+          yielding.add(type);
         }
         rules.put(
             type,
@@ -247,6 +255,11 @@ public final class RuleBook {
   /** Returns whether a type with rules stores each write as a whole document. */
   boolean writesWhole(String type) {
     return writtenWhole.contains(type);
+  }
+
+  /** Returns whether a concurrent edit can undo the deletion of a type's documents. */
+  boolean yieldsToEdits(String type) {
+    return yielding.contains(type);
   }
 
   /** Returns a type's own rules; if it has none, rules that deny everything. */

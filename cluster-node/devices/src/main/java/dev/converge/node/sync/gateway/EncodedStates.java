@@ -26,16 +26,14 @@ import dev.converge.node.security.access.Chain;
 import dev.converge.node.sync.partition.DeviceTypes;
 import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.partition.GatewayPartition;
+import dev.converge.node.sync.partition.ReadFailures;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.node.types.GuardedType;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
-import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.StateCodec;
-import dev.converge.replica.journal.JournalException;
 import dev.converge.replica.logging.Loggers;
 import dev.converge.replica.memory.DecodedSize;
 import dev.converge.replica.threads.Failures;
@@ -47,8 +45,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -204,7 +200,7 @@ final class EncodedStates {
             // The polls that wait for the state would otherwise run in the entity's turn.
             .thenApplyAsync(state -> state.orElseThrow(ReadDeferredException::new), node.executor())
             .exceptionallyCompose(error ->
-                isTransient(Failures.cause(error))
+                ReadFailures.isTransient(Failures.cause(error))
                     ? CompletableFuture.failedFuture(error)
                     : completedFuture(unavailable(key, Failures.cause(error))))
             .toCompletableFuture();
@@ -287,16 +283,6 @@ final class EncodedStates {
       reads.asMap().replace(name, begun, new Read(at, result, found.size()));
       return found;
     });
-  }
-
-  /** Returns whether a read's failure may be transient, or specific to this node. */
-  static boolean isTransient(Throwable cause) {
-    return cause instanceof TimeoutException
-        || cause instanceof JournalException
-        || cause instanceof RejectedExecutionException
-        || (cause instanceof EntityUnavailableException
-            && !(cause instanceof IncompatibleDataException)
-            && !(cause.getCause() instanceof UserCodeException));
   }
 
   static Encoded unavailable(String key, Throwable cause) {

@@ -42,6 +42,7 @@ final class Handshakes {
           Capabilities.DELTA,
           Capabilities.GZIP,
           Capabilities.HISTORY,
+          Capabilities.LOST,
           Capabilities.PARTS,
           Capabilities.PATCH,
           Capabilities.PRESENCE,

@@ -11,6 +11,7 @@ import dev.converge.node.store.Key;
 import dev.converge.node.store.StoreLimitException;
 import dev.converge.node.sync.partition.DeviceTypes;
 import dev.converge.node.sync.partition.GatewayNode;
+import dev.converge.node.sync.partition.LostWrites;
 import dev.converge.node.sync.rooms.Rooms;
 import dev.converge.node.sync.session.GatewaySession;
 import dev.converge.node.sync.session.GatewaySession.Work;
@@ -37,6 +38,7 @@ final class SessionFrames {
   private final DeviceTypes types;
   private final AccessRules rules;
   private final ShortPositions positions;
+  private final LossNotices losses;
 
   SessionFrames(
       Upstream upstream,
@@ -56,6 +58,7 @@ final class SessionFrames {
     this.types = types;
     this.rules = node.rules();
     this.positions = new ShortPositions(node);
+    this.losses = new LossNotices(node, new LostWrites(rules, types), historyVerifier);
   }
 
   CompletionStage<List<Frame>> respond(Exchange exchange, OpenSession open, Frame frame) {
@@ -97,7 +100,9 @@ final class SessionFrames {
         open.lastBatch().begin(exchange.responded);
         yield upstream.write(open, run.write(), exchange.size);
       }
-      case Work.Send send -> got(exchange, open, send.got());
+      case Work.Send send ->
+          got(exchange, open, send.got())
+              .thenCompose(response -> losses.addTo(open, send.got(), response));
       case Work.ReadEntity look ->
           exchange.mayWaitForStates()
               ? reads.read(open, look.read()).thenApply(List::of)
@@ -166,6 +171,7 @@ final class SessionFrames {
     return got.delay() > 0
         && got.behind().isEmpty()
         && got.holds().isEmpty()
+        && got.check().isEmpty()
         && got.digest() == null;
   }
 

@@ -48,7 +48,14 @@ final class ShortPositions {
     }
     String from = replaced(got.from(), whole);
     return new Frame.Got(
-        got.ask(), from, got.behind(), got.delay(), got.room(), got.digest(), got.holds());
+        got.ask(),
+        from,
+        got.behind(),
+        got.delay(),
+        got.room(),
+        got.digest(),
+        got.holds(),
+        got.check());
   }
 
   /** Shortens the response to a frame that {@link #expand} has turned into {@code request}. */

@@ -11,6 +11,7 @@ import dev.converge.node.security.access.User;
 import dev.converge.node.sync.gateway.EncodedStates.Encoded;
 import dev.converge.node.sync.partition.DeviceTypes;
 import dev.converge.node.sync.partition.GatewayNode;
+import dev.converge.node.sync.partition.ReadFailures;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.node.sync.session.ScopedFilters;
 import dev.converge.pekko.ReadLevel;
@@ -92,7 +93,7 @@ final class SingleReads {
     }
     // The reason of a lasting failure may describe the state.
     return read.exceptionallyCompose(error ->
-            EncodedStates.isTransient(Failures.cause(error))
+            ReadFailures.isTransient(Failures.cause(error))
                 ? CompletableFuture.failedFuture(error)
                 : completedFuture(EncodedStates.unavailable(key, Failures.cause(error))))
         .thenCompose(state -> userStates.shownTo(node.groups().check(caller), key, state));

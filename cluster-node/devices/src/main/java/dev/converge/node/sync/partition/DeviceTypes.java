@@ -2,6 +2,7 @@ package dev.converge.node.sync.partition;
 
 import dev.converge.edge.protocol.Frame;
 import dev.converge.engine.internal.fold.UserCode;
+import dev.converge.entity.internal.types.DeltaEntity;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.types.GuardedType;
 import dev.converge.pekko.ReplicatedEntity;
@@ -24,6 +25,8 @@ public final class DeviceTypes {
 
   private final Map<String, HostedType<?, ?, ?>> types = new HashMap<>();
   private final Map<String, Integer> versions = new ConcurrentHashMap<>();
+
+  private final Map<String, Boolean> mayLose = new ConcurrentHashMap<>();
 
   public DeviceTypes(Collection<HostedType<?, ?, ?>> types) {
     types.forEach(type -> this.types.put(type.type().name(), GuardedType.of(type)));
@@ -66,6 +69,16 @@ public final class DeviceTypes {
         .mapToLong(Long::longValue)
         .min()
         .orElse(0);
+  }
+
+  /** Returns whether a concurrent event can take the effect of an accepted one. */
+  boolean mayLoseEvents(HostedType<?, ?, ?> type) {
+    return mayLose.computeIfAbsent(
+        type.type().name(),
+        _ ->
+            !type.type().isLinearizable()
+                && !Boolean.TRUE.equals(
+                    probe(type, it -> it.commutes() || it instanceof DeltaEntity)));
   }
 
   /** Returns the version that a type writes. */

@@ -10,9 +10,11 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.internal.Decision;
+import dev.converge.edge.protocol.internal.Loss;
 import dev.converge.edge.protocol.internal.WriteItem;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.entity.internal.types.Keys;
 import dev.converge.node.changes.LogPositions;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.history.ConflictFormat;
@@ -113,11 +115,12 @@ public final class EntityCommands implements Commands {
       if (seen != null && partition.awaitsTail(seen.positions())) {
         return completedFuture(Optional.of(awaitsHistory(item)));
       }
-      EntityRef<C, E, S> entity = node.rules().guard(type, item.id(), user, partition::entity);
+      EntityRef<C, E, S> entity = partition.entity(type.type(), item.id());
       long finalTo = partition.completeTo();
       isNew.set(false);
-      return write
-          .apply(entity, DeviceCommands.timed(options, item))
+      RunOptions timed = DeviceCommands.timed(options, item);
+      return node.rules()
+          .guardOffline(type, item.id(), user, partition::entity, ref -> write.apply(ref, timed))
           .thenCompose(response ->
               user == null || isNew.get()
                   ? completedFuture(response)
@@ -370,7 +373,7 @@ public final class EntityCommands implements Commands {
       return Verdict.applied(item.name(), position);
     }
     int colon = lost.indexOf(": ");
-    String rule = colon < 0 ? "concurrent" : lost.substring(0, colon);
+    String rule = colon < 0 ? Loss.RULE : lost.substring(0, colon);
     return new Verdict(item.name(), Verdict.Is.APPLIED, position, rule, lost, null, 0);
   }
 
@@ -382,6 +385,11 @@ public final class EntityCommands implements Commands {
     switch (cause) {
       case StaleContextException _ -> {
         return Refusals.at(node, item, Verdict.STALE_CONTEXT, why, finalTo);
+      }
+      case AccessDeniedException denied when denied.deleted() != null -> {
+        String because = Keys.shown(requireNonNull(denied.deleted())) + " was deleted";
+        Verdict verdict = Refusals.at(node, item, Frame.Problem.NOT_ALLOWED, because, finalTo);
+        return verdict.is() == Verdict.Is.REFUSED ? verdict.withCode(Loss.DELETED) : verdict;
       }
       case AccessDeniedException _ -> {
         return Refusals.at(node, item, Frame.Problem.NOT_ALLOWED, why, finalTo);

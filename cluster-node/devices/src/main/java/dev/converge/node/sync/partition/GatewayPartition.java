@@ -2,6 +2,7 @@ package dev.converge.node.sync.partition;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.internal.Loss;
 import dev.converge.engine.internal.membership.Lineage;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
@@ -119,6 +120,11 @@ public interface GatewayPartition {
   default CompletionStage<Optional<KeyPage>> changed(
       VersionVector position, KeySelection want, String after, int limit) {
     return CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  /** Works like {@link LostWrites#find}, which a host runs with {@code finder}. */
+  default CompletionStage<List<Loss>> lostWrites(LossQuery query, LostWrites finder) {
+    return CompletableFuture.completedFuture(List.of());
   }
 
   /** Returns whether some of these rows are known to be only at a suspended member. */

@@ -105,6 +105,7 @@ public final class LocalNode implements GatewayNode, AutoCloseable {
               partition,
               newRecent(partition.database().held()),
               indexes.create(directory, partition.database()),
+              recentEach / 2,
               worker);
       local.records().follow(device -> executor.execute(() -> gateway.review(device::equals)));
       if (isTracking) {

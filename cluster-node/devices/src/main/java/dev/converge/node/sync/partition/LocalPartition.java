@@ -2,6 +2,7 @@ package dev.converge.node.sync.partition;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.internal.Loss;
 import dev.converge.engine.internal.membership.Lineage;
 import dev.converge.engine.internal.membership.ReplicaSet;
 import dev.converge.entity.internal.types.WireException;
@@ -36,6 +37,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +57,7 @@ public final class LocalPartition implements HostedPartition {
   private final RecentChanges recent;
   private final ScopeFollower index;
   private final DeviceRecords records;
+  private final UnseenWrites unseen;
   private final Executor worker;
   private final AtomicLong newestEvent = new AtomicLong();
 
@@ -69,9 +72,15 @@ public final class LocalPartition implements HostedPartition {
   /**
    * Attaches to a partition.
    *
+   * @param capacity the most entities of which concurrent events are remembered
    * @param worker for queries of the journal
    */
-  LocalPartition(Partition partition, RecentChanges recent, ScopeFollower index, Executor worker) {
+  LocalPartition(
+      Partition partition,
+      RecentChanges recent,
+      ScopeFollower index,
+      int capacity,
+      Executor worker) {
     this.id = partition.id();
     this.entities = partition.entities();
     this.replicas = partition.replicas();
@@ -80,6 +89,7 @@ public final class LocalPartition implements HostedPartition {
     this.index = index;
     this.records = new DeviceRecords(partition, worker);
     this.worker = worker;
+    this.unseen = new UnseenWrites(log, worker, capacity);
     this.heldBefore = recent.upTo();
     this.isJoining = log.held().isEmpty() || log.missingData() != null;
   }
@@ -141,12 +151,26 @@ public final class LocalPartition implements HostedPartition {
     return records;
   }
 
+  UnseenWrites unseen() {
+    return unseen;
+  }
+
+  <T> CompletionStage<T> inJournal(Function<ReplicaLog, T> query) {
+    return CompletableFuture.supplyAsync(() -> query.apply(log), worker);
+  }
+
+  @Override
+  public CompletionStage<List<Loss>> lostWrites(LossQuery query, LostWrites finder) {
+    return finder.find(this, query);
+  }
+
   ScopeFollower index() {
     return index;
   }
 
   /** Follows the partition's commits from now on. Call it once. */
   void track() {
+    log.addRowListener(unseen); // first, so that it has all rows that a sync cursor covers
     log.addRowListener(recent);
     if (!id.isWhole()) {
       log.addRowListener(this::noteTimes);
@@ -168,6 +192,7 @@ public final class LocalPartition implements HostedPartition {
 
   private void noteUnseenRows() {
     records.reload();
+    unseen.clear();
     newestEvent.accumulateAndGet(entities.clock().now().millis(), Math::max);
   }
 

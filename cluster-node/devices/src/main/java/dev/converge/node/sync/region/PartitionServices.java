@@ -12,6 +12,8 @@ import static dev.converge.replica.remote.Wire.FIXED64;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteName;
+import dev.converge.edge.protocol.internal.Loss;
 import dev.converge.engine.internal.membership.Lineage;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
@@ -26,6 +28,8 @@ import dev.converge.node.sync.partition.HistoryCheck;
 import dev.converge.node.sync.partition.LocalNode;
 import dev.converge.node.sync.partition.LocalPartition;
 import dev.converge.node.sync.partition.LogMatch;
+import dev.converge.node.sync.partition.LossQuery;
+import dev.converge.node.sync.partition.LostWrites;
 import dev.converge.node.sync.region.PartitionStatus.Tails;
 import dev.converge.node.sync.region.PartitionStatus.WithTails;
 import dev.converge.pekko.EntityErasedException;
@@ -175,6 +179,25 @@ public final class PartitionServices {
   static final Service<List<ForwardedWrite>, Reply<List<Optional<Verdict>>>> WRITE_TOGETHER =
       writeService("sync-batch/1", ForwardedWrite.WIRE);
 
+  private static final Wire<WriteName> NAME = TEXT.as(WriteName::parse, WriteName::text);
+
+  static final Service<LossQuery, Reply<List<Loss>>> LOST =
+      SyncServices.query(
+          "sync-lost/1",
+          Wire.of(
+              LossQuery.class,
+              TEXT.nullableAt("author"),
+              Wire.of(
+                      LossQuery.Suspect.class,
+                      TEXT.at("type"),
+                      TEXT.at("id"),
+                      NAME.list().at("reported"))
+                  .list()
+                  .at("entities")),
+          reply(
+              Wire.of(Loss.class, NAME.at("name"), TEXT.nullableAt("code"), TEXT.nullableAt("why"))
+                  .list()));
+
   /** A worker that has missed more changed entities than this finds them in the scope index. */
   private static final int MOST_CHANGES = 20_000;
 
@@ -223,6 +246,9 @@ public final class PartitionServices {
     serve(CHANGED, (local, it) -> local.changed(it.position(), it.want(), it.after(), it.limit()));
     serve(READ, (local, it) -> read(local, typeOf(it.type()), it));
     serve(SAFE, (local, it) -> local.safe(it.rows(), it.limit()).thenApply(_ -> Empty.VALUE));
+    LostWrites finder = new LostWrites(node.rules(), types);
+    serve(LOST, finder::find);
+    region.publish(LOST.name(), () -> "served");
     serve(WRITE, (_, writes) -> write(commands, writes));
     serve(WRITE_WITHOUT_CLAIMS, (_, writes) -> write(commands, writes));
     serve(WRITE_TOGETHER, (_, parts) -> ForwardedWrite.runTogether(parts, types, commands));

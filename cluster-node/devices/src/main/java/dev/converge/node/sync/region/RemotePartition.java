@@ -3,6 +3,7 @@ package dev.converge.node.sync.region;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.internal.Loss;
 import dev.converge.engine.internal.membership.Lineage;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
@@ -11,6 +12,8 @@ import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.changes.remote.SyncServices;
 import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.partition.LogMatch;
+import dev.converge.node.sync.partition.LossQuery;
+import dev.converge.node.sync.partition.LostWrites;
 import dev.converge.node.sync.region.PartitionServices.Changed;
 import dev.converge.node.sync.region.PartitionServices.Erased;
 import dev.converge.node.sync.region.PartitionServices.Found;
@@ -239,6 +242,19 @@ final class RemotePartition implements GatewayPartition {
   @Override
   public CompletionStage<LogMatch> match(ReplicaId origin, long lsn, long time) {
     return call(PartitionServices.MATCH, new Match(origin, lsn, time));
+  }
+
+  @Override
+  public CompletionStage<List<Loss>> lostWrites(LossQuery query, LostWrites finder) {
+    // A host of 0.7.0 lacks the call, and its failure would stop the device's sync.
+    boolean isOlder =
+        region.workers().stream()
+            .anyMatch(it ->
+                it.partitions().contains(id.number())
+                    && !it.facts().containsKey(PartitionServices.LOST.name()));
+    return isOlder
+        ? CompletableFuture.completedFuture(List.of())
+        : call(PartitionServices.LOST, query);
   }
 
   @Override

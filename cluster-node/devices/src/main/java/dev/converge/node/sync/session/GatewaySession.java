@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GatewaySession {
   private static final int MOST_BASES = 128;
+  private static final int MOST_SEARCHED = 16;
 
   /** Estimates of heap: a session, and each id, condition, base or write that it holds. */
   private static final int SESSION_BYTES = 3_000;
@@ -45,6 +47,9 @@ public final class GatewaySession {
 
   /** Reports that may have overtaken their verdicts, in which case the device has ignored them. */
   private final List<WriteName> toRepeat = new ArrayList<>();
+
+  /** For the entities that were behind last: the cursor of that request. */
+  private final SequencedMap<String, VersionVector> searched = new LinkedHashMap<>();
 
   private long decisions;
 
@@ -120,7 +125,8 @@ public final class GatewaySession {
 
   /** Returns the estimated heap of this session. O(1). */
   long bytes() {
-    return helloBytes + (long) ENTRY_BYTES * (bases.size() + unsafe.size() + newlySafe.size());
+    return helloBytes
+        + (long) ENTRY_BYTES * (bases.size() + searched.size() + unsafe.size() + newlySafe.size());
   }
 
   /** Replaces the set of entities that the device wants. */
@@ -158,6 +164,18 @@ public final class GatewaySession {
     }
   }
 
+  /**
+   * Returns the positions after which an entity that is behind must be searched for lost writes. A
+   * busy one is often behind, and must not cost its whole history each time.
+   */
+  public VersionVector searchBehind(String key, VersionVector cursor) {
+    VersionVector before = searched.putLast(key, cursor);
+    if (searched.size() > MOST_SEARCHED) {
+      searched.pollFirstEntry();
+    }
+    return before == null ? VersionVector.empty() : before;
+  }
+
   /** Returns whether the device has the code of a type, and wants its states as bytes. */
   boolean hasCode(String type) {
     return hello.code().contains(type);
@@ -184,6 +202,7 @@ public final class GatewaySession {
           Frame.Slow _,
           Frame.Piece _,
           Frame.Have _,
+          Frame.Lost _,
           Frame.Welcome _,
           Frame.Mark _,
           Frame.Reset _,

@@ -1,10 +1,13 @@
 package dev.converge.node.security.access;
 
 import dev.converge.pekko.CommandRefusedException;
+import org.jspecify.annotations.Nullable;
 
 /** Thrown when no access rule allows a write. The message reveals nothing about the entity. */
 public final class AccessDeniedException extends CommandRefusedException {
   private static final long serialVersionUID = 1L;
+
+  private volatile @Nullable String deleted;
 
   /** Creates the exception with a reason that is returned to the caller. */
   public AccessDeniedException(String reason) {
@@ -30,5 +33,15 @@ public final class AccessDeniedException extends CommandRefusedException {
     return new AccessDeniedException(
         "no access rule allows this write to %s '%s': refused by the rule %s"
             .formatted(type, id, rule));
+  }
+
+  /** Records that the entity or an ancestor is deleted, and that the user may know of it. */
+  public void noteDeletion(String key) {
+    deleted = key;
+  }
+
+  /** Returns the key of {@link #noteDeletion}; null if there is none. */
+  public @Nullable String deleted() {
+    return deleted;
   }
 }

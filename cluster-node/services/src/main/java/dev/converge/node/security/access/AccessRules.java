@@ -157,6 +157,21 @@ public interface AccessRules {
   }
 
   /**
+   * Runs a device's write on a reference like that of {@link #guard}. The write may be older than
+   * the deletion of an ancestor. It is accepted below one that the user's concurrent edit could
+   * bring back, so that it returns whole; a refusal names the {@linkplain
+   * AccessDeniedException#deleted deletion}.
+   */
+  default <C, E, S, T> CompletionStage<T> guardOffline(
+      HostedType<C, E, S> type,
+      String id,
+      @Nullable User user,
+      EntitySource from,
+      Function<EntityRef<C, E, S>, CompletionStage<T>> write) {
+    return write.apply(guard(type, id, user, from));
+  }
+
+  /**
    * Runs a batch under the rules and schemas. A part sees its ancestors as earlier parts leave
    * them, and the user also has the groups of the documents that earlier parts create.
    *

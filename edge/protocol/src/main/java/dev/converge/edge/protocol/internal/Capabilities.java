@@ -71,6 +71,14 @@ public final class Capabilities {
   /** The device takes {@link Frame.Changes#continues} on a WebSocket. */
   public static final String PUSH = "push";
 
+  /**
+   * The device takes {@link Frame.Lost}; the gateway sends it, and takes {@link Frame.Got#check}.
+   */
+  public static final String LOST = "lost";
+
+  /** The device has writes from before the session, so the gateway must look for lost ones. */
+  public static final String KEPT = "kept";
+
   /** What every device announces. A client without these is a reader, or is refused. */
   public static final Set<String> DEVICE = Set.of(BATCHES, GROUPS, HELD, HISTORY, PROBLEMS);
 

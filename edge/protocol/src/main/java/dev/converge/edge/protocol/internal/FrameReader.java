@@ -35,7 +35,9 @@ final class FrameReader {
               part.number("delay", 0),
               part.small("room", 0),
               part.has("digest") ? digest(part) : null,
-              holds(part));
+              holds(part),
+              checks(part));
+      case "lost" -> lost(part);
       case "mark" -> new Frame.Mark(part.text("history"), part.number("now", 0));
       case "reset" ->
           new Frame.Reset(part.text("history"), part.textOrNull("kept"), part.flag("removed"));
@@ -130,6 +132,29 @@ final class FrameReader {
       throw part.tooLarge("holds", Frame.Got.MAX_HOLDS + " ids");
     }
     return holds;
+  }
+
+  private static List<Loss.Check> checks(Part part) {
+    List<Part> parts = part.parts("check");
+    if (parts.size() > Loss.Check.MAX) {
+      throw part.tooLarge("check", Loss.Check.MAX + " entities");
+    }
+    List<Loss.Check> checks = new ArrayList<>();
+    for (Part one : parts) {
+      List<WriteName> lost = new ArrayList<>();
+      one.texts("lost").forEach(name -> lost.add(one.checked("lost", name, WriteName::parse)));
+      checks.add(new Loss.Check(one.text("t"), one.text("k"), lost));
+    }
+    return checks;
+  }
+
+  private static Frame lost(Part part) {
+    List<Loss> items = new ArrayList<>();
+    for (Part one : part.parts("items")) {
+      WriteName name = one.checked("n", one.text("n"), WriteName::parse);
+      items.add(new Loss(name, one.textOrNull("code"), one.textOrNull("why")));
+    }
+    return new Frame.Lost(items);
   }
 
   private static Frame.Access access(Part part) {

@@ -39,6 +39,18 @@ final class FrameWriter {
         node.putArray("digest").add(digest.part()).add(digest.parts()).add(digest.sum());
       }
       filters(node, "holds", got.holds());
+      for (Loss.Check check : got.check()) {
+        ObjectNode one = node.withArrayProperty("check").addObject();
+        names(one.put("t", check.type()).put("k", check.id()), "lost", check.lost(), "");
+      }
+      return node;
+    } else if (frame instanceof Frame.Lost lost) {
+      ObjectNode node = named("lost");
+      ArrayNode items = node.putArray("items");
+      for (Loss loss : lost.items()) {
+        ObjectNode one = items.addObject().put("n", loss.name().text());
+        text(text(one, "code", loss.code()), "why", loss.why());
+      }
       return node;
     } else if (frame instanceof Frame.Mark mark) {
       return number(named("mark").put("history", mark.history()), "now", mark.now());
