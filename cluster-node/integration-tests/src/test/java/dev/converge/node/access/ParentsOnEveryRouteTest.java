@@ -178,7 +178,8 @@ class ParentsOnEveryRouteTest {
     node.post(cy, ENTITIES + "task/o%2Ft", DELETE);
     Verdict late = device.write(device.patch("note", "o/late", "'task':'o/t'")).get(0);
     assertThat(late.rule()).isEqualTo("not-allowed");
-    assertThat(late.why()).contains("its parent, which must be an existing task");
+    assertThat(late.code()).isEqualTo("deleted");
+    assertThat(late.why()).isEqualTo("task/o/t was deleted");
     device.awaitKeys("task|o/t");
   }
 

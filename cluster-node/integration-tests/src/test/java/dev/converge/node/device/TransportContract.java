@@ -95,6 +95,23 @@ abstract class TransportContract {
   }
 
   @Test
+  void aDeviceHearsThatItsWriteWasOverwritten() throws Exception {
+    try (EdgeClient ann = EdgeClient.open(device("ann"));
+        EdgeClient bob = EdgeClient.open(device("bob"))) {
+      bob.pause();
+      note(bob, "lost").set("title", "Bob's");
+      note(ann, "lost").set("title", "Ann's");
+      awaitAllSafe(ann);
+      bob.resume();
+      await("the notice")
+          .untilAsserted(() ->
+              assertThat(ann.queue().refused())
+                  .extracting(QueuedWrite::refusalCode)
+                  .containsExactly("overwritten"));
+    }
+  }
+
+  @Test
   void aLargeWriteGoesUpAndComesDown() throws Exception {
     byte[] noise = new byte[100_000];
     new Random(1).nextBytes(noise);

@@ -76,6 +76,7 @@ final class TeamBatch {
   List<String> refusals() {
     return device.client().queue().refused().stream()
         .filter(it -> it.number() >= firstNumber && it.number() < firstNumber + parts.size())
+        .filter(it -> !it.isLost())
         .map(QueuedWrite::rule)
         .toList();
   }

@@ -105,7 +105,7 @@ final class UserDevice implements AutoCloseable {
     assertThat(error).as("the sync of %s", client.device()).isNull();
     assertThat(client.queue().unsent())
         .as("the unfinished writes of %s", client.device())
-        .allMatch(write -> write.status() == Status.REFUSED);
+        .allMatch(write -> write.status() == Status.REFUSED || write.isLost());
   }
 
   /**

@@ -109,6 +109,24 @@ class DevicesInRegionTest {
   }
 
   @Test
+  void aLostWriteIsFoundAtTheHostOfAnotherWorker() throws Exception {
+    String id = region.workers.idAt(2, "lost-");
+    region.assign(id, "losers");
+    try (EdgeClient first =
+            EdgeClient.open(region.client("first", region.workers.http(1).toString()));
+        EdgeClient late =
+            EdgeClient.open(region.client("late", region.workers.http(2).toString()))) {
+      late.pause();
+      for (EdgeClient device : List.of(first, late)) {
+        device.document("job", id).set("title", device.device());
+        settle(device);
+      }
+      await().atMost(LIMIT).until(() -> first.queue().refused().size() == 1);
+      assertThat(first.queue().refused().getFirst().refusalCode()).isEqualTo("overwritten");
+    }
+  }
+
+  @Test
   void aChildAtAnotherWorkerFollowsItsParentAndIsErasedWithIt() throws Exception {
     region.invite("pia", "parents", region.partitionAt(1));
     String id = region.workers.idAt(2, "family-");

@@ -6,6 +6,7 @@ import dev.converge.crdt.internal.Sha256;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Phase;
+import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.SyncError;
 import dev.converge.edge.client.crypto.AesGcm;
 import dev.converge.edge.client.crypto.Sealing;
@@ -139,6 +140,14 @@ final class Attachments {
         files.delete(name);
       }
     }
+  }
+
+  void dropWith(List<Queued> failed, Runnable drop) {
+    uses.dropWith(failed, drop);
+  }
+
+  int countUnsent() {
+    return uses.countUnsent();
   }
 
   static Written detach(EdgeDocument document, String field, JsonNode json) {

@@ -6,6 +6,8 @@ import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.core.NetworkQuality;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Phase;
+import dev.converge.edge.client.core.Queued;
+import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.SyncError;
 import dev.converge.edge.client.internal.core.DeviceState;
 import dev.converge.edge.client.internal.core.EntityRange;
@@ -87,6 +89,9 @@ public final class EdgeClient implements AutoCloseable {
   /** Apart from the others, because a change of groups is no {@link News} of its own. */
   private final Listeners groupWatchers = new Listeners(callbacks);
 
+  /** Likewise, because the end of an upload is none. */
+  private final Listeners statusWatchers = new Listeners(callbacks);
+
   private final Syncs syncs = new Syncs(callbacks);
   private final @Nullable File folder;
   private final AtomicLong ids = new AtomicLong();
@@ -115,7 +120,7 @@ public final class EdgeClient implements AutoCloseable {
                 config.client(),
                 schemas,
                 new TreeSet<>(schemas.keySet()),
-                Set.of(Capabilities.GZIP, Capabilities.PATCH));
+                Set.of(Capabilities.GZIP, Capabilities.LOST, Capabilities.PATCH));
     this.loop =
         new Loop(config, types, self, store, transport, supplied, this::onNews, this::onGroups);
     ViewCache views = new ViewCache(loop);
@@ -138,7 +143,7 @@ public final class EdgeClient implements AutoCloseable {
                 types,
                 reads,
                 callbacks,
-                new FileStore(folder, sqlite.storageCipher()))
+                new FileStore(folder, sqlite.storageCipher()).notifying(this::onStatus))
             : null;
   }
 
@@ -451,6 +456,22 @@ public final class EdgeClient implements AutoCloseable {
     return withFiles(name, command, () -> writes.write(name, handling, command));
   }
 
+  /** Queues the command of a lost write again. */
+  void repeat(Queued lost) {
+    JsonNode command = loop.command(lost.seq());
+    var unused = withFiles(lost.entity(), command, () -> writes.repeat(lost, command));
+  }
+
+  /** Removes a failed write with its batch, and the files that only they have. */
+  void drop(Queued failed) {
+    Runnable drop = () -> loop.request(new Input.Drop(failed.seq()), null);
+    if (attachments == null) {
+      drop.run();
+    } else {
+      attachments.dropWith(loop.state().queue().unit(failed), drop);
+    }
+  }
+
   private Written withFiles(EntityName name, JsonNode command, Supplier<Written> write) {
     return attachments == null || writes.isInBatch()
         ? write.get()
@@ -564,6 +585,7 @@ public final class EdgeClient implements AutoCloseable {
       attachments.onNews(news);
     }
     listeners.publish(news);
+    onStatus();
   }
 
   /**
@@ -588,12 +610,21 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * Returns the current sync phase, the last error, and the entities that are excluded from
-   * syncing.
+   * Returns the current sync phase, the last error, the entities that are excluded from syncing,
+   * and the work that is only on this device.
    */
   public SyncStatus status() {
     DeviceState state = loop.state();
-    return new SyncStatus(state.phase(), state.error(), state.setAside(), state.facts().user());
+    Unsent unsent =
+        new Unsent(
+            state
+                .queue()
+                .count(write ->
+                    !write.isFailed() && (write.status() != Status.SAFE || write.hasLoss())),
+            attachments == null ? 0 : attachments.countUnsent(),
+            state.queue().count(Queued::isFailed));
+    return new SyncStatus(
+        state.phase(), state.error(), state.setAside(), state.facts().user(), unsent);
   }
 
   /**
@@ -602,8 +633,8 @@ public final class EdgeClient implements AutoCloseable {
    */
   public Runnable watchStatus(Consumer<SyncStatus> watcher) {
     AtomicReference<@Nullable SyncStatus> last = new AtomicReference<>();
-    return listeners.watch(
-        news -> !(news instanceof News.Moved),
+    return statusWatchers.watch(
+        news -> true,
         () -> {
           SyncStatus status = status();
           if (!status.equals(last.getAndSet(status))) {
@@ -637,6 +668,13 @@ public final class EdgeClient implements AutoCloseable {
             watcher.accept(groups);
           }
         });
+  }
+
+  /** Takes no lock, because the files call it under theirs. */
+  private void onStatus() {
+    if (!statusWatchers.isEmpty()) {
+      statusWatchers.publish(new News.Now(Phase.IDLE));
+    }
   }
 
   private void onGroups() {

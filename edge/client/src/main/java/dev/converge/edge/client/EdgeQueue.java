@@ -17,10 +17,11 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Inspects and manages a device's write queue. Writes that were refused, or whose outcome is
- * unknown, remain in the queue until the application drops, edits or retries them.
+ * Inspects and manages a device's write queue. Writes that were refused or lost, or whose outcome
+ * is unknown, remain in the queue until the application drops, edits or retries them.
  */
 public final class EdgeQueue {
   private final EdgeClient client;
@@ -51,19 +52,31 @@ public final class EdgeQueue {
   }
 
   /**
-   * Returns the failed writes, which the application must handle: those that were refused and those
-   * whose outcome is unknown.
+   * Returns the failed writes, which the application must handle: those that were refused, those
+   * whose outcome is unknown, and those that were accepted but are {@linkplain QueuedWrite#isLost
+   * lost}.
    */
   public List<QueuedWrite> refused() {
-    return select(write -> write.status().isLeft());
+    return select(Queued::isFailed);
   }
 
   /**
-   * Returns the writes that a majority of nodes has not acknowledged. Signing out can lose these
-   * writes.
+   * Returns the entity of a {@linkplain #refused failed} write as its author last saw it, with this
+   * write and the others of that time, in the format of {@link View#value}. It is kept with the
+   * write, also if the entity is deleted or the user loses access.
+   *
+   * @return null if the entity was erased, or had left the device when the write failed
+   */
+  public @Nullable JsonNode draft(long number) {
+    return client.reads.draft(left(number));
+  }
+
+  /**
+   * Returns the writes that a majority of nodes has not acknowledged, and the lost ones. Signing
+   * out deletes these writes.
    */
   public List<QueuedWrite> unsent() {
-    return select(write -> write.status() != Status.SAFE);
+    return select(write -> write.status() != Status.SAFE || write.hasLoss());
   }
 
   /** Returns the writes that have an unresolved conflict. See {@link #decide}. */
@@ -72,11 +85,11 @@ public final class EdgeQueue {
   }
 
   /**
-   * Removes a {@linkplain #refused failed} write from the queue, with the other parts of its batch.
+   * Removes a {@linkplain #refused failed} write from the queue, with the other parts of its batch,
+   * its {@linkplain #draft draft} and the attachments that only it has.
    */
   public void drop(long number) {
-    left(number);
-    loop.request(new Input.Drop(number), null);
+    client.drop(left(number));
   }
 
   /**
@@ -84,12 +97,16 @@ public final class EdgeQueue {
    * stale-context} or {@code not-loaded} is resent as if it were based on the device's current
    * state. One that was refused with its document's creation ({@code needs}) stays refused until
    * that is retried, edited or dropped; behind an edited creation, it gets a new number. A part of
-   * a batch is retried with all others.
+   * a batch is retried with all others. A lost write becomes a new write on the present state, and
+   * so does each lost part of its batch.
    */
   public void again(long number) {
     Queued write = left(number);
     loop.state().queue().unit(write).forEach(part -> client.writes.requireNotErased(part.entity()));
-    if (!client.writes.moveBehindCreation(write)) {
+    if (write.isLost()) {
+      loop.state().queue().unit(write).stream().filter(Queued::isLost).forEach(client::repeat);
+      loop.request(new Input.Drop(number), null);
+    } else if (!client.writes.moveBehindCreation(write)) {
       loop.request(new Input.Again(number), null);
     }
   }
@@ -135,7 +152,7 @@ public final class EdgeQueue {
   private Queued left(long number) {
     client.writes.requireNoBatch("changing the queue");
     Queued write = loop.state().queue().get(number);
-    if (write == null || !write.status().isLeft()) {
+    if (write == null || !write.isFailed()) {
       throw new IllegalArgumentException(
           "write "
               + number

@@ -1,9 +1,11 @@
 package dev.converge.edge.client;
 
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.SyncError;
 import dev.converge.edge.client.internal.store.FileStore;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -26,7 +28,7 @@ final class FileUses {
 
   /**
    * Deletes the cached files that an entity's view no longer names, as after it was left, denied or
-   * lost, and all files of an erased entity.
+   * lost, and all files of an erased entity. Those of failed writes stay.
    */
   void sweep(EntityName entity) {
     synchronized (attaching) {
@@ -34,7 +36,9 @@ final class FileUses {
       boolean isErased = hasError(entity, SyncError.ERASED);
       String view = shown(entity);
       for (FileStore.Name name : files.of(entity)) {
-        if (isErased || (!unsent.contains(name) && !view.contains(name.hash()))) {
+        boolean isWork = isInWrite(name, write -> write.isFailed() || write.hasLoss());
+        files.pin(name, isWork);
+        if (isErased || (!isWork && !unsent.contains(name) && !view.contains(name.hash()))) {
           files.delete(name);
         }
       }
@@ -43,14 +47,14 @@ final class FileUses {
 
   /** Returns whether a write that names a file still waits for its verdict. */
   boolean awaitsVerdict(FileStore.Name name) {
-    return isInWrite(name, status -> status == Status.PENDING || status == Status.SENDING);
+    return isInWrite(name, write -> write.status() == Status.PENDING || write.isUnsure());
   }
 
   /** Returns whether all writes that name a file are refused; {@code before} if there are none. */
   boolean isRefused(FileStore.Name name, boolean before) {
     synchronized (loop) {
-      return !isInWrite(name, status -> status != Status.REFUSED)
-          && (before || isInWrite(name, status -> true));
+      return !isInWrite(name, write -> write.status() != Status.REFUSED && !write.isLost())
+          && (before || isInWrite(name, write -> true));
     }
   }
 
@@ -65,10 +69,42 @@ final class FileUses {
       if (code.equals(SyncError.ERASED)
           || ((code.equals("file-not-referenced") || (isDenied && wasRefused))
               && !shown(name.entity()).contains(name.hash())
-              && !isInWrite(name, status -> true))) {
+              && !isInWrite(name, write -> true))) {
         files.delete(name);
       }
     }
+  }
+
+  /** Runs the removal of failed writes, and deletes the files that nothing else names. */
+  void dropWith(List<Queued> failed, Runnable drop) {
+    synchronized (attaching) {
+      List<FileStore.Name> named = new ArrayList<>();
+      for (Queued write : failed) {
+        // The cluster may have a write whose outcome is unknown, and still need its files.
+        if (write.status() == Status.REFUSED || write.isLost()) {
+          files.of(write.entity()).stream()
+              .filter(name -> isInWrite(name, write::equals))
+              .forEach(named::add);
+        }
+      }
+      drop.run();
+      for (FileStore.Name name : named) {
+        if (!shown(name.entity()).contains(name.hash()) && !isInWrite(name, write -> true)) {
+          files.delete(name);
+        }
+      }
+    }
+  }
+
+  /** Counts the unsent files, except those that wait for the application with their writes. */
+  int countUnsent() {
+    List<FileStore.Name> unsent = files.unsent();
+    unsent.removeIf(name -> {
+      synchronized (loop) {
+        return loop.isClosed() || isInWrite(name, Queued::isFailed);
+      }
+    });
+    return unsent.size();
   }
 
   /** Returns the JSON of an entity's view, which has the hash of each reference and marker. */
@@ -90,11 +126,11 @@ final class FileUses {
     return types.find(entity.type()) != null && loop.state().entities().containsKey(entity);
   }
 
-  private boolean isInWrite(FileStore.Name name, Predicate<Status> counts) {
+  private boolean isInWrite(FileStore.Name name, Predicate<Queued> counts) {
     synchronized (loop) {
       loop.requireOpen();
       return loop.state().queue().of(name.entity()).stream()
-          .filter(write -> counts.test(write.status()))
+          .filter(counts)
           .anyMatch(write -> loop.command(write.seq()).toString().contains(name.hash()));
     }
   }

@@ -3,6 +3,7 @@ package dev.converge.edge.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.News;
+import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.core.SyncError;
 import dev.converge.edge.client.internal.core.Contents;
@@ -53,6 +54,7 @@ final class Loop implements Transport.Listener {
   /** Creates the identity of a new run. Each load needs one, as it numbers writes from 1 again. */
   private final Function<String, DeviceIdentity> self;
 
+  private final DeviceTypes types;
   private final Transport transport;
   private final ReceivedStates arrivals;
 
@@ -75,6 +77,7 @@ final class Loop implements Transport.Listener {
 
   private DeviceStore store;
   private DeviceState state;
+  private Drafts drafts;
   private @Nullable ScheduledFuture<?> wake;
   private boolean hasScrubFailed;
   private boolean isClosed;
@@ -97,7 +100,9 @@ final class Loop implements Transport.Listener {
     this.arrivals = new ReceivedStates(store, types::find);
     this.listener = listener;
     this.onGroups = onGroups;
+    this.types = types;
     this.state = load();
+    this.drafts = new Drafts(store, types, state.queue());
     this.log = new SyncLog(LoggerFactory.getLogger(EdgeClient.class), state.self().device());
     this.tokenWatch =
         supplied == null
@@ -129,6 +134,10 @@ final class Loop implements Transport.Listener {
 
   synchronized JsonNode command(long seq) {
     return BatchPart.unwrapped(store.command(seq));
+  }
+
+  synchronized @Nullable JsonNode draft(Queued write) {
+    return drafts.of(write);
   }
 
   /** See {@link DeviceStore#keys}. The result is to be used under this object's lock. */
@@ -215,7 +224,9 @@ final class Loop implements Transport.Listener {
   private void apply(DeviceSync.Next next, @Nullable JsonNode command, Deque<Input> inputs) {
     List<Effect> effects = next.effects();
     if (!effects.isEmpty() && effects.get(0) instanceof Effect.Save save) {
+      drafts.before(save, state);
       store.save(save, command);
+      drafts.after(save, next.state().queue());
       inputs.add(new Input.Stored());
     }
     boolean hasNewAccess = !Objects.equals(state.facts().access(), next.state().facts().access());
@@ -386,5 +397,6 @@ final class Loop implements Transport.Listener {
   synchronized void forget() {
     store = new MemoryStore(state.self().device());
     state = load();
+    drafts = new Drafts(store, types, state.queue());
   }
 }

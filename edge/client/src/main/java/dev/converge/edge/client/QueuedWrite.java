@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  * @param why a human-readable reason why the write is waiting or was refused, or null
  * @param conflict the id of its unresolved conflict, as listed by {@code /v1/conflicts}, or null
  * @param refusalCode the code with which the entity type has refused the write, such as {@code
- *     sold-out}; null if it has named none
+ *     sold-out}; null if it has named none. For a {@linkplain #isLost lost} write it is the cause:
+ *     {@code deleted}, {@code overwritten}, {@code discarded} or {@code set-aside}. A refusal that
+ *     a deletion has caused has {@code deleted} too
  */
 public record QueuedWrite(
     long number,
@@ -57,7 +59,16 @@ public record QueuedWrite(
         write.rule(),
         write.why(),
         write.conflict(),
-        write.refusalCode());
+        write.isFailed() ? write.refusalCode() : null);
+  }
+
+  /**
+   * Returns whether the cluster has accepted the write, but a concurrent write or deletion has
+   * taken its effect, or a part of it. It stays in the queue like a refused one, unless the loss is
+   * undone.
+   */
+  public boolean isLost() {
+    return status == Status.SAFE && refusalCode != null;
   }
 
   /** Returns the part that explains a batch's outcome: the one at fault, or one that has lost. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.News;
+import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.SyncError;
 import dev.converge.edge.client.crypto.Sealing;
 import dev.converge.edge.client.internal.core.DeviceState;
@@ -86,6 +87,15 @@ final class Reads {
     return sealing == null
         ? null
         : new SealedDocument(sealing, name, views.of(name, types.get(name.type())).stack.value());
+  }
+
+  /** Returns the draft of a write, decrypted; null if it has none. */
+  @Nullable JsonNode draft(Queued write) {
+    JsonNode draft = loop.draft(write);
+    Sealing sealing = types.sealing(write.entity().type());
+    return draft == null || sealing == null
+        ? draft
+        : new SealedDocument(sealing, write.entity(), draft).value();
   }
 
   private @Nullable Duration age(DeviceState state) {

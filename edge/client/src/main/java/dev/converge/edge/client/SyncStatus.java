@@ -15,9 +15,14 @@ import org.jspecify.annotations.Nullable;
  *     session
  * @param user the user who owns the device's data: the subject of the first JWT that a gateway has
  *     accepted, or null
+ * @param unsent the work that is only on this device
  */
 public record SyncStatus(
-    Phase phase, @Nullable SyncError error, List<SetAside> setAside, @Nullable String user) {
+    Phase phase,
+    @Nullable SyncError error,
+    List<SetAside> setAside,
+    @Nullable String user,
+    Unsent unsent) {
   /** Copies the list. */
   public SyncStatus {
     setAside = List.copyOf(setAside);

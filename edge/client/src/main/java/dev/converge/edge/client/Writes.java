@@ -259,6 +259,23 @@ final class Writes {
     }
   }
 
+  /** Queues the stored command of a lost write as a new write, on the present state. */
+  Written repeat(Queued lost, JsonNode command) {
+    synchronized (loop) {
+      EntityName name = lost.entity();
+      long seq =
+          add(
+              name,
+              types.get(name.type()),
+              new Handling(lost.handling().priority(), false, 0),
+              command);
+      return new Written(
+          seq,
+          reads.view(name),
+          verdicts.computeIfAbsent(seq, number -> new CompletableFuture<>()));
+    }
+  }
+
   /** Returns whether a document lacks the fields that a pending restore brings back. */
   boolean awaitsFields(EntityName name) {
     synchronized (loop) {

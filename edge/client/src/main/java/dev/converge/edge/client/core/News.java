@@ -12,7 +12,7 @@ public sealed interface News {
   /** The sync phase has changed. */
   record Now(Phase phase) implements News {}
 
-  /** A write was added to the queue, or its status has changed. */
+  /** A write was added to the queue, has a new status, or has become or ceased to be lost. */
   record Moved(Queued write) implements News {}
 
   /**

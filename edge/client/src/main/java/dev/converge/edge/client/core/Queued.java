@@ -4,6 +4,7 @@ import dev.converge.crdt.internal.InternalApi;
 import dev.converge.edge.client.internal.value.Moment;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.edge.protocol.internal.Loss;
 import dev.converge.pekko.SessionToken;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param rule the rule by which the write was refused or overridden, or null
  * @param why a human-readable reason, or null
  * @param conflict the id of its unresolved conflict, or null
- * @param refusalCode the code with which the entity type has refused the write, or null
+ * @param refusalCode the code with which the write was refused or lost, or null
  * @param handling the options of the write
  */
 public record Queued(
@@ -114,6 +115,50 @@ public record Queued(
     return status.isLeft() || (status == Status.SAFE && isIn);
   }
 
+  /**
+   * Returns whether the cluster has accepted the write, but a concurrent write or deletion has
+   * taken its effect. {@link #refusalCode} has the cause.
+   */
+  public boolean isLost() {
+    return hasLoss() && isDone();
+  }
+
+  /** Returns whether the application must handle the write: it is refused, asked or lost. */
+  public boolean isFailed() {
+    return status.isLeft() || isLost();
+  }
+
+  /** Returns whether the write is lost, or will be once it is done. */
+  @InternalApi
+  public boolean hasLoss() {
+    return place != null && refusalCode != null;
+  }
+
+  /** Returns whether the write needs nothing more from the client or the application. */
+  @InternalApi
+  public boolean isSettled() {
+    return isDone() && !isFailed();
+  }
+
+  /** Records the loss of an accepted write; with a null code, that it has its effect again. */
+  @InternalApi
+  public Queued withLoss(@Nullable String code, @Nullable String because) {
+    String byRule = code == null ? null : rule == null ? Loss.RULE : rule;
+    boolean keepsReason = code != null && rule != null && !rule.equals(Loss.RULE);
+    return copy(
+            name,
+            status,
+            isIn,
+            place,
+            tried,
+            lastTry,
+            tries,
+            notBefore,
+            byRule,
+            keepsReason ? why : because)
+        .withRefusalCode(code);
+  }
+
   /** Returns whether the view applies the write on top of the confirmed state. */
   public boolean isOnTop() {
     return !status.isLeft() && !isIn;
@@ -155,7 +200,8 @@ public record Queued(
   public Queued applied(
       SessionToken at, boolean isContained, @Nullable String byRule, @Nullable String because) {
     Status next = status == Status.SAFE ? Status.SAFE : Status.APPLIED;
-    return copy(name, next, isIn || isContained, at, tried, lastTry, 0, 0, byRule, because);
+    Queued write = copy(name, next, isIn || isContained, at, tried, lastTry, 0, 0, byRule, because);
+    return hasLoss() ? write.withLoss(refusalCode, why) : write;
   }
 
   @InternalApi
@@ -346,7 +392,7 @@ public record Queued(
         newRule,
         newWhy,
         conflict,
-        Objects.equals(newRule, rule) ? refusalCode : null,
+        (place == null ? Objects.equals(newRule, rule) : newPlace != null) ? refusalCode : null,
         handling);
   }
 }

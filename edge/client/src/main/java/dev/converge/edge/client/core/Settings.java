@@ -15,7 +15,7 @@ package dev.converge.edge.client.core;
  * @param batchSize the maximum total length of the commands in a message, in characters
  * @param maxTries the number of failures caused by a write after which it is no longer retried
  *     automatically
- * @param keepSynced how long completed writes are retained
+ * @param keepSynced how long completed writes are retained, and can still be reported as lost
  */
 public record Settings(
     long firstBackoff,
@@ -31,7 +31,8 @@ public record Settings(
     long keepSynced) {
   /** The defaults, which suit most applications. */
   public static final Settings DEFAULT =
-      new Settings(1_000, 30_000, 0.25, 30_000, 1_000, 25_000, 10_000, 500, 1 << 18, 5, 86_400_000);
+      new Settings(
+          1_000, 30_000, 0.25, 30_000, 1_000, 25_000, 10_000, 500, 1 << 18, 5, 30 * 86_400_000L);
 
   /**
    * Validates the settings.

@@ -103,13 +103,13 @@ class DeviceTimersTest extends DrivenDevice {
   }
 
   @Test
-  void a_safe_write_is_forgotten_after_a_day() {
+  void a_safe_write_is_forgotten_after_30_days() {
     writeMany(1);
     connect();
     applyAfter(0);
     hear(new Frame.Verdicts(0, List.of(), List.of(new WriteName("r1", 1))));
     states(EntityState.shown("note", "n0", PLACE, 1, COMMAND));
-    syncAfter(DAY);
+    syncAfter(30 * DAY);
     assertThat(store.load().writes()).extracting(Queued::status).containsExactly(Status.SAFE);
     syncAfter(1);
     assertThat(store.load().writes()).isEmpty();

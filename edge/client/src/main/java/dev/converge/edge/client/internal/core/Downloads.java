@@ -69,7 +69,8 @@ final class Downloads {
                 0,
                 step.pacing.down().size(),
                 Divergence.digest(step, session),
-                Groups.holds(step, ask))));
+                Groups.holds(step, ask),
+                Losses.next(step))));
   }
 
   private static boolean isBeingListed(SyncStep step, EntityName name) {
@@ -93,7 +94,7 @@ final class Downloads {
 
   /** Returns whether a state is needed that the changes since the sync cursor would not include. */
   static boolean lacksAny(SyncStep step) {
-    return !step.connection.suspects().isEmpty()
+    return step.connection.hasQuestions()
         || step.ranges.findKey((range, isLacking) -> isLacking) != null
         || step.entities.findKey((name, tracked) ->
             tracked.isBehind() && step.health.isWorthRequesting(name, step.link))
@@ -169,9 +170,7 @@ final class Downloads {
             ? step.batches.blockedAgain()
             : step.batches.stored(changes, step.counter + 1, step.before);
     boolean mustRequestAgain =
-        lacksBase
-            || !step.connection.suspects().isEmpty()
-            || (isBlocked && step.batches.blocked() == 1);
+        lacksBase || step.connection.hasQuestions() || (isBlocked && step.batches.blocked() == 1);
     step.checkpoint = isBlocked ? step.checkpoint : changes.from();
     step.connection = step.connection.caughtUp(!changes.more() && !isBlocked);
     if (step.connection.isCaughtUp()) {

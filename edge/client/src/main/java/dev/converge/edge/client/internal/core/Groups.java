@@ -56,6 +56,7 @@ final class Groups {
       if (!kept.isEmpty()) {
         step.regroup(name, kept);
       } else if (tracked.hasState()) {
+        Losses.leaving(step, name);
         remove(step, name, tracked, tracked.isBehind());
       }
     });

@@ -22,6 +22,9 @@ final class Messages {
   static void hello(SyncStep step) {
     Set<String> can = new HashSet<>(Capabilities.DEVICE);
     can.addAll(step.self.can());
+    if (can.contains(Capabilities.LOST) && !step.queue.isEmpty()) {
+      can.add(Capabilities.KEPT);
+    }
     step.go(Phase.HANDSHAKE);
     step.expect();
     step.isStale = false;
@@ -140,6 +143,7 @@ final class Messages {
     }
     if (!isSameSession) {
       Rooms.rejoin(step);
+      Losses.welcomed(step);
     }
     GatewayReads.resend(step, false);
     SyncRound.start(step, Objects.requireNonNull(step.session));
@@ -160,6 +164,8 @@ final class Messages {
       ResponseHandler.safe(step, verdicts.safe());
     } else if (frame instanceof Frame.Changes changes) {
       Downloads.changes(step, changes, hasChanges);
+    } else if (frame instanceof Frame.Lost lost) {
+      Losses.take(step, lost);
     } else if (frame instanceof Frame.Have have) {
       Uploads.have(step, have);
     } else if (frame instanceof Frame.Slow slow) {

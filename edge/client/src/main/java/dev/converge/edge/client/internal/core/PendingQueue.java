@@ -172,6 +172,18 @@ public final class PendingQueue {
     return list(done);
   }
 
+  boolean isEmpty() {
+    return open.isEmpty() && done.isEmpty();
+  }
+
+  /** Counts the writes that meet a condition. */
+  public int count(Predicate<Queued> which) {
+    int[] count = {0};
+    open.forEach((seq, write) -> count[0] += which.test(write) ? 1 : 0);
+    done.forEach((seq, write) -> count[0] += which.test(write) ? 1 : 0);
+    return count[0];
+  }
+
   /** Returns whether there is nothing to be done. */
   public boolean isQuiet() {
     return open.isEmpty();

@@ -57,12 +57,12 @@ final class Removals {
 
   /**
    * Removes the commands of safe writes to denied entities, once no later write has to name them.
-   * Refused ones are the user's own work, and stay until the application drops them.
+   * Refused and lost ones are the user's own work, and stay until the application drops them.
    */
   static void scrubDenied(SyncStep step) {
     Map<EntityName, Boolean> isOver = new HashMap<>();
     for (Queued write : step.queue.done()) {
-      if (write.status() == Status.SAFE
+      if (write.isSettled()
           && step.health.isDenied(write.entity())
           && isOver.computeIfAbsent(
               write.entity(), name -> step.queue.of(name).stream().allMatch(Queued::isDone))) {

@@ -111,19 +111,21 @@ final class Requests {
   /** Returns a failed write with the other parts of its batch; nothing if it has not failed. */
   private static List<Queued> failedUnit(SyncStep step, long seq) {
     Queued write = step.queue.get(seq);
-    return write != null && write.status().isLeft() ? step.queue.unit(write) : List.of();
+    return write != null && write.isFailed() ? step.queue.unit(write) : List.of();
   }
 
   private static void drop(SyncStep step, Queued write) {
     step.forget(write);
-    step.mustScrub |= SyncError.NOT_ALLOWED.equals(write.rule());
+    step.mustScrub |=
+        SyncError.NOT_ALLOWED.equals(write.rule()) || step.health.isDenied(write.entity());
+    step.publish(new News.Changed(write.entity())); // for its files, and the status
     if (write.status() == Status.ASKED) {
       Dependencies.refuseWith(step, Set.of(write.seq()));
     }
   }
 
   private static void again(SyncStep step, List<Queued> unit) {
-    if (unit.isEmpty() || unit.stream().anyMatch(Queued::isScrubbed)) {
+    if (unit.isEmpty() || unit.stream().anyMatch(write -> write.isScrubbed() || write.isLost())) {
       return;
     }
     boolean isRefused = unit.stream().allMatch(write -> write.status() == Status.REFUSED);

@@ -66,6 +66,9 @@ final class ResponseHandler {
             unapplied
                 .applied(place, seen(step, write).covers(place), verdict.rule(), verdict.why())
                 .withConflict(verdict.conflict()));
+        if (verdict.rule() != null && !step.isWanted(write.entity())) {
+          Losses.leaving(step, write.entity());
+        }
         if (verdict.conflict() != null
             && write.conflict() == null
             && step.session != null
@@ -234,6 +237,7 @@ final class ResponseHandler {
     }
     TrackedEntity taken =
         new TrackedEntity(seen, state.time(), false, tracked.isMatch(), state.groups());
+    Losses.taking(step, name, tracked);
     step.take(name, state, taken);
     if (tracked.isBehind() && step.isStale) {
       // The session may not know that the entity is wanted, so its sync cursors would skip changes.

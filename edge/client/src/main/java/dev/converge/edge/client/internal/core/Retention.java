@@ -45,16 +45,16 @@ final class Retention {
     });
   }
 
-  /** Forgets the safe writes that are old or too many. */
-  static void forgetOld(SyncStep step) {
+  /** Forgets the safe writes that are too many, or older than {@code age}. Lost ones stay. */
+  static void forget(SyncStep step, long age) {
     List<Queued> done = step.queue.done();
     Map<EntityName, Boolean> isQuiet = new HashMap<>();
     long firstKept = done.size() > KEPT ? done.get(done.size() - KEPT).seq() : 0;
     Predicate<Queued> isOld =
         write ->
-            write.status() == Status.SAFE
+            write.isSettled()
                 && ((write.seq() < firstKept && write.conflict() == null)
-                    || Math.abs(step.now.wall() - write.lastTry()) > step.settings.keepSynced())
+                    || Math.abs(step.now.wall() - write.lastTry()) > age)
                 && !step.hasChanged(
                     write) // the application has not been notified of the change yet
                 && isQuiet.computeIfAbsent(

@@ -36,6 +36,7 @@ final class SyncRound {
     step.session = next;
     Retention.leaveOld(step, next);
     Groups.requestUnconfirmed(step);
+    Losses.checkDue(step);
     OrderedWrites.resendPermissions(step);
     step.round = step.round == null ? NOTHING : step.round;
     step.transfers = Transfers.NONE.held(step.transfers.held().inNextSync());
@@ -78,7 +79,7 @@ final class SyncRound {
     } else if (batch.isEmpty()) {
       afterUploads(step, session);
     } else if (step.now.steady() >= step.schedule.fetchAt() || isFarAhead) {
-      Retention.forgetOld(step);
+      Retention.forget(step, Long.MAX_VALUE); // the old ones may be about to be reported as lost
       Downloads.request(step, true);
       go(step);
     } else {
@@ -150,7 +151,7 @@ final class SyncRound {
     step.lastSync = step.now.wall();
     Removals.scrubDenied(step);
     Groups.forgetAbsent(step);
-    Retention.forgetOld(step);
+    Retention.forget(step, step.settings.keepSynced());
     step.go(Phase.FINALIZING);
   }
 
@@ -167,7 +168,7 @@ final class SyncRound {
       step.due = now;
     }
     GatewayReads.resend(step, true);
-    if (step.isStale || step.schedule.isRequested() || !step.connection.suspects().isEmpty()) {
+    if (step.isStale || step.schedule.isRequested() || step.connection.hasQuestions()) {
       step.due = now;
     } else if (step.batches.blocked() > 0) {
       step.due = Math.min(step.due, Batches.retryAt(step));

@@ -69,6 +69,9 @@ public final class SyncStep {
   /** See {@link Effect.Save#mustScrub}. */
   boolean mustScrub;
 
+  /** The entities about which the message of this step has had a notice of a lost write. */
+  final Set<EntityName> noticed = new HashSet<>();
+
   final DeviceState before;
   private final List<Long> scrubbed = new ArrayList<>();
   private final Set<EntityName> announced = new HashSet<>();
@@ -178,8 +181,11 @@ public final class SyncStep {
     }
     queue = queue.put(write);
     changed.put(write.seq(), write);
-    if (old == null || old.status() != write.status()) {
+    if (old == null || old.status() != write.status() || old.isLost() != write.isLost()) {
       publish(new News.Moved(write));
+    }
+    if (old != null && old.hasLoss() != write.hasLoss()) {
+      publish(new News.Changed(write.entity())); // for its files
     }
     if (old != null && old.isOnTop() != write.isOnTop()) {
       batches = queue.position(write) == null ? batches : batches.showing();

@@ -6,6 +6,8 @@ import dev.converge.edge.client.internal.core.Contents;
 import dev.converge.edge.client.internal.core.Effect;
 import dev.converge.edge.client.store.StoreException;
 import dev.converge.edge.protocol.internal.EntityState;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,15 @@ public interface DeviceStore extends AutoCloseable {
 
   /** Returns the command of a write that is in the queue. */
   JsonNode command(long seq);
+
+  /** Lists the drafts. */
+  List<DraftKey> drafts();
+
+  /** Returns a draft, or null if it is not stored. */
+  @Nullable JsonNode draft(DraftKey key);
+
+  /** Adds and removes drafts, all or none. */
+  void saveDrafts(Map<DraftKey, JsonNode> added, List<DraftKey> removed);
 
   /** Returns the confirmed state, or null if none has come. */
   @Nullable EntityState state(EntityName name);

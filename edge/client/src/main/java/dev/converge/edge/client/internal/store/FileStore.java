@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -51,6 +52,10 @@ public final class FileStore {
   /** Readable without the lock, which is held during disk access. */
   private final Set<EntityName> entities = ConcurrentHashMap.newKeySet();
 
+  /** The cached files that are not evicted. */
+  private final Set<Name> pinned = new HashSet<>();
+
+  private volatile Runnable onUnsent = () -> {};
   private long limit = 256L << 20;
   private long lastUse;
   private boolean isClosed;
@@ -65,6 +70,12 @@ public final class FileStore {
         list(directory).forEach(file -> adopt(entity, file));
       }
     }
+  }
+
+  /** Sets a listener that is called, under the lock, when {@link #unsent} may have changed. */
+  public FileStore notifying(Runnable listener) {
+    onUnsent = listener;
+    return this;
   }
 
   private static List<File> list(File directory) {
@@ -148,6 +159,7 @@ public final class FileStore {
       erase(file(name, old.isUnsent()));
     }
     evict();
+    onUnsent.run();
     return old == null;
   }
 
@@ -201,6 +213,7 @@ public final class FileStore {
       var unused = file(name, true).renameTo(file(name, false)); // else it is offered again later
       held.put(name, new Held(entry.size(), false, nextUse()));
       evict();
+      onUnsent.run();
     }
   }
 
@@ -210,12 +223,19 @@ public final class FileStore {
       erase(file(name, true));
       erase(file(name, false));
       held.remove(name);
+      pinned.remove(name);
+      onUnsent.run();
       if (of(name.entity()).isEmpty()) {
         entities.remove(name.entity());
         erase(new File(directory(name.entity()), ENTITY));
         var unused = directory(name.entity()).delete(); // only if it is empty
       }
     }
+  }
+
+  /** Keeps a file from being evicted, or allows that again. It is not stored. */
+  public synchronized void pin(Name name, boolean isPinned) {
+    var unused = isPinned ? pinned.add(name) : pinned.remove(name);
   }
 
   /** Sets the most bytes of cached files. */
@@ -231,7 +251,7 @@ public final class FileStore {
     }
     for (Name name : byAge(false)) {
       Held entry = held.get(name);
-      if (size > limit && entry != null) {
+      if (size > limit && entry != null && !pinned.contains(name)) {
         size -= entry.size();
         delete(name);
       }

@@ -14,6 +14,7 @@ import dev.converge.node.json.Json;
 import dev.converge.pekko.SessionToken;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ public final class MemoryStore implements DeviceStore {
   private final Map<Long, Batches.Position> parts = new HashMap<>();
   private final Map<EntityName, TrackedEntity> entities = new HashMap<>();
   private final Map<EntityName, EntityState> states = new HashMap<>();
+  private final Map<DraftKey, JsonNode> drafts = new HashMap<>();
   private Map<EntityRange, Boolean> ranges = Map.of();
   private @Nullable String checkpoint;
   private long finalTo;
@@ -44,6 +46,7 @@ public final class MemoryStore implements DeviceStore {
     copy.parts.putAll(parts);
     copy.entities.putAll(entities);
     copy.states.putAll(states);
+    copy.drafts.putAll(drafts);
     copy.ranges = ranges;
     copy.checkpoint = checkpoint;
     copy.finalTo = finalTo;
@@ -142,6 +145,22 @@ public final class MemoryStore implements DeviceStore {
   @Override
   public @Nullable EntityState state(EntityName name) {
     return states.get(name);
+  }
+
+  @Override
+  public List<DraftKey> drafts() {
+    return new ArrayList<>(drafts.keySet());
+  }
+
+  @Override
+  public @Nullable JsonNode draft(DraftKey key) {
+    return drafts.get(key);
+  }
+
+  @Override
+  public void saveDrafts(Map<DraftKey, JsonNode> added, List<DraftKey> removed) {
+    drafts.putAll(added);
+    removed.forEach(drafts::remove);
   }
 
   @Override

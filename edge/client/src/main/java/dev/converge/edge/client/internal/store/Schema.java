@@ -79,6 +79,9 @@ final class Schema {
   private static void encrypt(SqlDatabase database, StorageCipher cipher) {
     SqliteKeys.dropAll(database);
     keyed(database).forEach(column -> column.encryptAll(database, cipher));
+    if (Tables.exists(database, DraftTable.TABLE)) {
+      DraftTable.VIEW.encryptAll(database, cipher);
+    }
     Tables.writeAreas(database, cipher, Tables.readAreas(database, StorageCipher.PLAIN));
     database.execute(Tables.WRITE_META, KEY_CHECK, cipher.keyCheck());
     database.execute(Tables.WRITE_META, NEEDS_VACUUM, "1");

@@ -356,6 +356,22 @@ public final class SqliteStore implements DeviceStore {
     return found[0];
   }
 
+  @Override
+  public List<DraftKey> drafts() {
+    return new DraftTable(database, cipher).keys();
+  }
+
+  @Override
+  public @Nullable JsonNode draft(DraftKey key) {
+    return new DraftTable(database, cipher).read(key);
+  }
+
+  @Override
+  public void saveDrafts(Map<DraftKey, JsonNode> added, List<DraftKey> removed) {
+    database.transaction(() -> new DraftTable(database, cipher).write(added, removed));
+    needsCheckpoint |= overwrites && !removed.isEmpty();
+  }
+
   private @Nullable String meta(String name) {
     return database.value(Tables.READ_META, name);
   }

@@ -12,6 +12,7 @@ import dev.converge.edge.client.internal.value.ClusterFacts;
 import dev.converge.edge.client.internal.value.Tokens;
 import dev.converge.edge.client.internal.value.TrackedEntity;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.edge.protocol.internal.Loss;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +107,21 @@ final class Tables {
   /** The code of a refusal follows its rule in one column, for the same reason. */
   private static final char BEFORE_CODE = ':';
 
+  /**
+   * No resolver's rule has it, because a rule ends before the first colon and space of a reason.
+   */
+  private static final String BEFORE_LOSS = ": ";
+
   private Tables() {}
+
+  private static @Nullable String ruleWithCode(Queued write) {
+    if (write.hasLoss()) {
+      return (write.rule() == null ? Loss.RULE : write.rule()) + BEFORE_LOSS + write.refusalCode();
+    }
+    return write.refusalCode() == null
+        ? write.rule()
+        : write.rule() + BEFORE_CODE + write.refusalCode();
+  }
 
   static Map<Long, Batches.Position> readParts(SqlDatabase database) {
     Map<Long, Batches.Position> parts = new HashMap<>();
@@ -197,9 +212,13 @@ final class Tables {
     Status status = Status.of(String.valueOf(row.text(11)));
     String rule = row.text(17);
     String code = null;
-    if (status == Status.REFUSED && rule != null && rule.indexOf(BEFORE_CODE) >= 0) {
-      code = rule.substring(rule.indexOf(BEFORE_CODE) + 1);
-      rule = rule.substring(0, rule.indexOf(BEFORE_CODE));
+    int mark =
+        rule == null
+            ? -1
+            : status == Status.REFUSED ? rule.indexOf(BEFORE_CODE) : rule.indexOf(BEFORE_LOSS);
+    if (rule != null && mark >= 0) {
+      code = rule.substring(mark + (status == Status.REFUSED ? 1 : BEFORE_LOSS.length()));
+      rule = rule.substring(0, mark);
     }
     return new Queued(
         row.number(1),
@@ -242,7 +261,7 @@ final class Tables {
       write.tried(),
       write.lastTry(),
       write.tries(),
-      write.refusalCode() == null ? write.rule() : write.rule() + BEFORE_CODE + write.refusalCode(),
+      ruleWithCode(write),
       ContentColumn.WHY.encrypt(cipher, write.why(), write.seq()),
       write.conflict(),
       write.seen().text(),

@@ -47,6 +47,10 @@ public final class Listeners {
     };
   }
 
+  public boolean isEmpty() {
+    return listeners.isEmpty();
+  }
+
   public void publish(News news) {
     callbacks.run(
         () -> listeners.forEach(listener -> callbacks.guard(() -> listener.accept(news))));

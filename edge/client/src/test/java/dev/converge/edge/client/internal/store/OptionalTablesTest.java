@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.crypto.AesGcm;
 import dev.converge.edge.client.internal.core.Effect;
 import dev.converge.edge.client.internal.value.ClusterFacts;
@@ -130,6 +131,27 @@ class OptionalTablesTest {
     try (SqliteStore store = SqliteStore.open(options, "phone")) {
       assertWhole(store);
       assertThat(store.keys("note", "1")).isNull();
+    }
+    assertThat(Files.readString(file().toPath(), ISO_8859_1).contains("secret")).isFalse();
+  }
+
+  @Test
+  void a_lost_write_and_its_draft_are_read_and_a_storage_key_encrypts_the_draft() throws Exception {
+    open().close();
+    try (var connection = DriverManager.getConnection("jdbc:sqlite:" + file());
+        var statement = connection.createStatement()) {
+      statement.executeUpdate(Files.readString(Path.of("src/test/resources/lost-rows.sql")));
+    }
+    var options =
+        new SqliteStore.Options(file(), false, List.of(AesGcm.newKey()), JdbcDatabase::new);
+    try (SqliteStore store = SqliteStore.open(options, "phone")) {
+      Queued lost = store.load().writes().get(2);
+      assertThat(lost.isLost()).isTrue();
+      assertThat(List.of(lost.rule(), lost.refusalCode()))
+          .containsExactly("delete-wins", "deleted");
+      assertThat(store.drafts()).singleElement().matches(key -> key.has(lost));
+      assertThat(store.draft(store.drafts().get(0)).at("/fields/title").asText())
+          .isEqualTo("secret");
     }
     assertThat(Files.readString(file().toPath(), ISO_8859_1).contains("secret")).isFalse();
   }
