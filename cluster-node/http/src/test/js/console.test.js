@@ -1,6 +1,6 @@
 // The console's pure modules, on cases that a running cluster does not readily show.
 
-/** @import { Causal, ClusterNode, FeedEntry, Peer, Status } from '../../main/resources/dev/converge/node/http/web/console/types.js' */
+/** @import { Causal, ClusterNode, EntityEvent, FeedEntry, Peer, Status } from '../../main/resources/dev/converge/node/http/web/console/types.js' */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
@@ -16,6 +16,7 @@ import { EMPTY_TAIL, extended } from '../../main/resources/dev/converge/node/htt
 import { conditionsOf, toJson } from '../../main/resources/dev/converge/node/http/web/console/find-query.js';
 import { findingsOf } from '../../main/resources/dev/converge/node/http/web/console/findings.js';
 import { alignFields, outliers } from '../../main/resources/dev/converge/node/http/web/console/json.js';
+import { withLosses } from '../../main/resources/dev/converge/node/http/web/console/losses.js';
 import { partitionsOf } from '../../main/resources/dev/converge/node/http/web/console/partitions.js';
 import {
   finalDate,
@@ -24,6 +25,7 @@ import {
   ranges,
   workerCondition,
 } from '../../main/resources/dev/converge/node/http/web/console/region.js';
+import { statusOf } from '../../main/resources/dev/converge/node/http/web/console/states.js';
 import { linksOf, rowsBehind } from '../../main/resources/dev/converge/node/http/web/console/topology.js';
 
 /** @type {(replica: string, seq: number, dependencies: Record<string, number>) => Causal} */
@@ -354,5 +356,48 @@ test('a suspended node is reported once, although it does not know of that', () 
   assert.deepEqual(
     findingsOf(nodes, [], 0, 0).map(({ title }) => title),
     ['c is suspended'],
+  );
+});
+
+test('a write has lost only if a concurrent one has changed what it wrote', () => {
+  /** Describes the loss of the first event. Each is the first of its replica, unless it has dependencies. @param {Partial<EntityEvent>[]} events */
+  const lossOf = (...events) => {
+    const page = events.map((it, n) => ({
+      ...event('abc'.charAt(n), 1, {}),
+      time: '',
+      event: {},
+      decision: 'applied',
+      reason: null,
+      ...it,
+    }));
+    const loss = withLosses(page, (text) => text)[0]?.loss;
+    return loss && `${loss.isPartial ? 'partly ' : ''}${loss.by}`;
+  };
+  /** @param {string} op @param {string} path */
+  const edit = (op, path) => ({ event: { event: 'edited', creates: false, edits: [{ op, path, value: 1 }] } });
+  const [one, two] = [{ event: patched({ x: 1 }) }, { event: patched({ x: 2 }) }];
+  assert.equal(lossOf(one, two), 'b:1');
+  assert.equal(lossOf({ event: patched({ x: 1, y: 1 }) }, two), 'partly b:1');
+  assert.equal(lossOf(one, { event: { event: 'deleted' } }), 'b:1');
+  assert.equal(lossOf(edit('set', 'x.y'), two), 'b:1');
+  assert.equal(lossOf({}, { reason: "key: b's later value wins over a:1" }), 'b:1');
+
+  assert.equal(lossOf(one, one), undefined);
+  assert.equal(lossOf(one, { event: patched({ y: 2 }) }), undefined);
+  assert.equal(lossOf(one, { ...two, decision: 'discarded' }), undefined);
+  assert.equal(lossOf(one, { ...two, dependencies: { a: 1 } }, two), undefined);
+  assert.equal(lossOf(edit('increment', 'x'), edit('increment', 'x')), undefined);
+  assert.equal(lossOf({}, { reason: "key: b's later value wins over a:12" }), undefined);
+});
+
+test('the node decides whether a lease is held, and an escrow names every holder', () => {
+  assert.equal(statusOf('lease', { owner: 'a', expiresAt: Date.now() + 60_000, held: false }), 'Free');
+  assert.equal(statusOf('lease', { owner: 'a', expiresAt: 1 }), 'Free');
+  assert.equal(statusOf('lease', { token: 0 }), 'Free');
+  assert.match(statusOf('lease', { owner: 'a', expiresAt: 0, held: true }) ?? '', /^Held by a until .*19[67]/);
+  const shares = { 'node:a': -3, 'node:b': 0, 'device:till': 1 };
+  assert.equal(
+    statusOf('escrow', { available: -2, sold: 9, oversold: 2, closed: true, shares }),
+    'Closed. Oversold by 2. -2 available, 9 sold. Shares: -3 on a and 1 on device till. No home.',
   );
 });

@@ -52,6 +52,36 @@ public final class ConsolePage implements AutoCloseable {
     settle();
   }
 
+  /** Lets each response take at least this long. */
+  void delayResponses(int millis) throws Exception {
+    browser.call("Network.enable", Map.of());
+    browser.call(
+        "Network.emulateNetworkConditions",
+        Map.of(
+            "offline", false, "latency", millis, "downloadThroughput", -1, "uploadThroughput", -1));
+  }
+
+  /**
+   * Replaces the responses to a request until the result is closed, for faults that are hard to
+   * cause.
+   *
+   * @param body an expression for the new JSON, which calls the original {@code it}
+   */
+  AutoCloseable rewrite(String method, String path, int status, String body) throws Exception {
+    evaluate(
+        """
+        window.realFetch = fetch;
+        window.fetch = async (path, request) => {
+          const response = await realFetch(path, request);
+          if (request.method !== '%s' || path !== '%s') return response;
+          const it = await response.json();
+          return Response.json(%s, {status: %s});
+        }
+        """
+            .formatted(method, path, body, status));
+    return () -> evaluate("window.fetch = realFetch");
+  }
+
   private void settle() throws Exception {
     evaluate("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
   }

@@ -2,6 +2,22 @@
 import { parse } from './json.js';
 
 const TIMEOUT_MILLIS = 30_000;
+const UNKNOWN = 'Check whether the request took effect before you retry.';
+/** @type {Record<string, string>} */
+const OUTCOMES = {
+  unknown: UNKNOWN,
+  done: 'The write is committed, so do not repeat it.',
+  'not-done': 'Nothing was written.',
+};
+
+/**
+ * Replaces the advice to repeat a write with its idempotency key. The console has none, because nodes do not relay them.
+ * @param {{detail?: string, writeOutcome?: string}} problem
+ */
+function explained({ detail, writeOutcome = '' }) {
+  const cause = detail?.replace(/; [^;:]*idempotency.key[^;:]*/i, '');
+  return cause === detail ? detail : `${cause}. ${OUTCOMES[writeOutcome] ?? UNKNOWN}`;
+}
 
 /** Tells of "unauthorized" when the sign-in has ended, and of "refresh" when all views are to load again. */
 export const signals = new EventTarget();
@@ -17,18 +33,18 @@ export async function ask(method, path, { body, headers, signal } = {}) {
     method,
     headers: { Accept: 'application/json', 'Content-Type': 'application/json', ...headers },
     body: JSON.stringify(body),
+    // The tour heals its links when the page is closed.
+    keepalive: method === 'DELETE',
     signal: AbortSignal.any([AbortSignal.timeout(TIMEOUT_MILLIS), ...(signal ? [signal] : [])]),
   }).catch(() => {
-    throw new Error(
-      `No response from ${location.host}.${method === 'GET' ? '' : ' Check whether the request took effect before you retry.'}`,
-    );
+    throw new Error(`No response from ${location.host}.${method === 'GET' ? '' : ` ${UNKNOWN}`}`);
   });
   const text = await response.text();
   const answer = response.headers.get('Content-Type')?.includes('json') ? parse(text) : {};
   // Another node that does not know the token is no reason to sign out here.
   if (response.status === 401 && !path.startsWith('/v1/nodes/')) signals.dispatchEvent(new Event('unauthorized'));
   if (!response.ok)
-    throw new Error(answer.detail ?? `${method} ${path}: ${response.status}`, { cause: response.status });
+    throw new Error(explained(answer) ?? `${method} ${path}: ${response.status}`, { cause: response.status });
   return answer;
 }
 

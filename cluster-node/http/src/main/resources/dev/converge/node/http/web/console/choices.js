@@ -1,19 +1,12 @@
 // The sides of a conflict as choices: what each one writes, and the label of its button.
 
 /** @import { Side } from './types.js' */
-import { changesOf, needsName, summaryOf, unquoted } from './documents.js';
+import { changesOf, needsName, summaryOf, unquoted, writeOf } from './documents.js';
 import { shortened } from './format.js';
-import { alignFields, isObject } from './json.js';
+import { alignFields } from './json.js';
 
 const LONGEST_VALUE = 40;
 const LONGEST_LABEL = 80;
-
-/**
- * An earlier decision about a document is a side too, and stands for the write that it chose.
- * @type {(payload: unknown) => unknown}
- */
-const writeOf = (payload) =>
-  isObject(payload) && payload.event === 'decided' && isObject(payload.outcome) ? payload.outcome : payload;
 
 /** @param {string} json */
 const spoken = (json) => {

@@ -1,7 +1,7 @@
 // The first page, with the cluster beside its data or one entity or key; and the page of such a subject alone.
 
 /** @import { Params } from './route.js' */
-/** @import { Cluster, Subject } from './types.js' */
+/** @import { Cluster } from './types.js' */
 import { Fragment, h } from 'preact';
 import { useCluster } from './cluster.js';
 import { Copies, useCopies } from './copies.js';
@@ -10,46 +10,27 @@ import { Findings } from './health-page.js';
 import { History } from './history.js';
 import { ClusterMap } from './map.js';
 import { Overview } from './overview.js';
+import { Picker } from './picker.js';
 import { ReadersPanel } from './readers.js';
 import { href, paramsOf, subjectOf } from './route.js';
+import { Schedules } from './schedules.js';
 import { startTour, Tour } from './tour.js';
-import { button, icon, pageHead, submits } from './ui.js';
+import { button, icon, pageHead, problem } from './ui.js';
 
-/** @param {{subject?: Subject}} props */
-function Picker({ subject }) {
-  const { types } = useCluster();
-  const watch = submits(({ type: choice = '', id = '' }) => {
-    const [kind, type = ''] = choice.split('/');
-    location.hash = href('', paramsOf({ kind: kind === 'key' ? 'key' : 'entity', type, id }));
-  });
-  /** @type {(label: string, kind: string, names: string[]) => import('preact').ComponentChild} */
-  const group = (label, kind, names) =>
-    h(
-      'optgroup',
-      { label },
-      names.map((type) =>
-        h('option', { value: `${kind}/${type}`, selected: subject?.kind === kind && subject.type === type }, type),
-      ),
-    );
-  return h(
-    'form',
-    { class: 'picker', onSubmit: watch },
-    h(
-      'select',
-      { name: 'type', 'aria-label': 'Type to watch' },
-      group('Entities', 'entity', types.entities),
-      group('Store', 'key', types.store),
-    ),
-    h('input', {
-      name: 'id',
-      'aria-label': 'ID or key to watch',
-      placeholder: 'ID or key',
-      required: true,
-      autocomplete: 'off',
-      autocapitalize: 'off',
-    }),
-    h('button', { type: 'submit' }, 'Watch'),
-  );
+/** Follows the entity or key of an address. A key that exists has its own type, whichever the address names. @param {Params} params */
+function useSubject(params) {
+  const { self, types } = useCluster();
+  const named = subjectOf(params);
+  const isUnknown = named?.kind === 'entity' && !types.entities.includes(named.type);
+  const copies = useCopies(isUnknown ? undefined : named);
+  if (isUnknown)
+    return {
+      copies,
+      error: `${self} has no entity type “${named.type}”. Choose a type on the Data page, or reload if it is new.`,
+    };
+  const found = copies.flatMap(({ type }) => type ?? []);
+  const subject = named && found[0] && !found.includes(named.type) ? { ...named, type: found[0] } : named;
+  return { subject, copies };
 }
 
 /** @param {Cluster} cluster */
@@ -67,8 +48,7 @@ function headline({ nodes, findings, worker }) {
 /** @param {{params: Params}} props */
 export function ClusterPage({ params }) {
   const cluster = useCluster();
-  const subject = subjectOf(params);
-  const copies = useCopies(subject);
+  const { subject, copies, error } = useSubject(params);
   const key = JSON.stringify(subject);
   const hasTour = cluster.mayCut && cluster.types.entities.includes('cart') && cluster.nodes.length > 1;
   return h(
@@ -81,11 +61,12 @@ export function ClusterPage({ params }) {
         h(
           'div',
           { class: 'row actions' },
-          h(Picker, { subject }),
+          h(Picker, { types: cluster.types, page: '', action: 'Watch', subject }),
           hasTour && button([icon('play'), 'Take the two-minute tour'], true, startTour, 'primary'),
         ),
     ),
-    hasTour && subject && params.tour && h(Tour, { position: Number(params.tour), subject, copies }),
+    problem(error),
+    hasTour && subject && params.tour && h(Tour, { key: subject.id, position: Number(params.tour), subject, copies }),
     h(
       'div',
       { class: 'overview' },
@@ -96,21 +77,28 @@ export function ClusterPage({ params }) {
             subject,
             copies,
             title: `${subject.type} “${subject.id}”`,
+            askedType: params.type,
             isReadOnly: Boolean(params.tour),
           })
         : h(Overview, null),
     ),
     !subject && cluster.findings.length > 0 && h(Findings, null),
+    !subject && cluster.maySeeSchedules && h(Schedules, null),
     subject?.kind === 'entity' && h(History, { key, subject, params }),
   );
 }
 
 /** @param {{params: Params}} props */
 export function SubjectPage({ params }) {
-  const subject = subjectOf(params);
-  const copies = useCopies(subject);
-  if (!subject) return pageHead('Nothing to show', 'The URL does not specify an entity or key.');
-  const state = h(Copies, { subject, copies, title: 'State on each node' });
+  const { subject, copies, error } = useSubject(params);
+  if (!subject)
+    return h(
+      Fragment,
+      null,
+      pageHead('Nothing to show', !error && 'The URL does not specify an entity or key.'),
+      problem(error),
+    );
+  const state = h(Copies, { subject, copies, askedType: params.type, title: 'State on each node' });
   return h(
     Fragment,
     { key: JSON.stringify(subject) },

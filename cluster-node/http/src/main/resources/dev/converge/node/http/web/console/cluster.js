@@ -50,6 +50,7 @@ export function useLiveCluster({ session, index, types }) {
     allowScans: () => setWantsScans(true),
     mayRevoke: session.role === 'operate' && !isScoped,
     maySeeReaders: Boolean(own.data?.accessRules) && session.role === 'operate' && !isScoped,
+    maySeeSchedules: index.routes.includes('GET /v1/schedules') && session.role === 'operate' && !isScoped,
     mayWrite: session.role !== 'read',
     mayCut: hasFaults && session.role === 'operate' && !isScoped,
   };

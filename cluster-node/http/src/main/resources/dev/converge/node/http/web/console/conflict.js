@@ -116,7 +116,7 @@ function Decision({ subject, conflict, events, waiting, onDecided }) {
             'form',
             { class: 'stack tight', onSubmit: submits((fields) => decide(() => command.body(fields))) },
             command.controls,
-            h('p', null, h('button', { type: 'submit' }, 'Resolve with this command')),
+            h('p', null, h('button', { type: 'submit', 'aria-disabled': busy }, 'Resolve with this command')),
           ),
         ),
       ),

@@ -1,14 +1,17 @@
 // One entity or key at all nodes, side by side where they differ, with a button to write at each.
 
+/** @import { ComponentChildren } from 'preact' */
 /** @import { Answer, Copy, Entity, Keys, Subject, Tone } from './types.js' */
 import { h } from 'preact';
-import { ask, pathOf, withQuery } from './api.js';
+import { useState } from 'preact/hooks';
+import { ask, messageOf, pathOf, withQuery } from './api.js';
 import { useCluster } from './cluster.js';
 import { useCommand } from './command.js';
 import { contentOf, isDeleted } from './documents.js';
 import { count } from './format.js';
 import { outliers } from './json.js';
-import { useAction, useAnswers } from './live.js';
+import { refresh, useAnswers } from './live.js';
+import { detailsOf, statusOf } from './states.js';
 import { badge, colourOf, NodeName, panel, problem, submits } from './ui.js';
 import { useFields } from './value.js';
 
@@ -23,11 +26,18 @@ export function useCopies(subject) {
   /** @type {Answer<Entity | Keys>[]} */
   const answers = useAnswers(nodes.map(({ name, status }) => (path && status ? at(name, path) : '')));
   return nodes.map(({ name: node, error: silence, isDenied: isClosed }, position) => {
-    const { data, error = silence, isDenied = isClosed } = answers[position] ?? {};
-    if (error || !data) return { node, known: false, error, isDenied };
+    const { data, error = silence, isDenied = isClosed, isRejected } = answers[position] ?? {};
+    if (error || !data) return { node, known: false, error, isDenied, isRejected };
     if ('state' in data) return { node, known: true, value: data.state, version: data.version, final: data.final };
     const entry = data.keys.find(({ key }) => key === subject?.id);
-    return { node, known: !entry?.problem, error: entry?.problem?.detail, value: entry?.value };
+    return {
+      node,
+      known: !entry?.problem,
+      isRejected: Boolean(entry?.problem),
+      error: entry?.problem?.detail,
+      type: entry?.type,
+      value: entry?.value,
+    };
   });
 }
 
@@ -46,7 +56,7 @@ function verdictOn(copies) {
 /** @param {Copy} copy */
 function progressOf(copy) {
   if (copy.isDenied) return badge('warn', 'no access');
-  if (!copy.known) return copy.error ? badge('bad', 'no response') : 'loading…';
+  if (!copy.known) return copy.error ? badge('bad', copy.isRejected ? 'error' : 'no response') : 'loading…';
   if (!copy.version) return '';
   return eventsIn(copy) === 0
     ? 'no events yet'
@@ -60,7 +70,18 @@ function Comparison({ subject, copies }) {
   const values = known.map(({ value }) => value);
   const odd = outliers(values);
   const isAgreed = !odd.includes(true);
-  const { rows, more } = useFields((isAgreed ? values.slice(0, 1) : values).map(contentOf), { subject });
+  const shown = isAgreed ? values.slice(0, 1) : values;
+  const { rows, more } = useFields(
+    shown.map((value) => detailsOf(subject.type, contentOf(value))),
+    { subject },
+  );
+  const statuses = shown.map((value) => statusOf(subject.type, value));
+  const status = statuses.some(Boolean) && {
+    key: 'status',
+    label: 'Status',
+    cells: statuses,
+    differs: new Set(statuses).size > 1,
+  };
   /** @param {Copy} copy */
   const nodeOf = (copy) =>
     h(
@@ -79,7 +100,7 @@ function Comparison({ subject, copies }) {
     ? [h('th', { scope: 'col' }, h('div', { class: 'row nodes' }, copies.map(nodeOf)))]
     : copies.map((copy) => h('th', { scope: 'col', style: colourOf(cluster, copy.node) }, nodeOf(copy)));
   const columns = isAgreed ? [0] : copies.map((copy) => known.indexOf(copy));
-  /** @param {(typeof rows)[number]} row */
+  /** @param {{key: string, label: ComponentChildren, cells: ComponentChildren[], differs: boolean}} row */
   const line = ({ key, label, cells, differs }) =>
     h(
       'tr',
@@ -97,7 +118,7 @@ function Comparison({ subject, copies }) {
         'table',
         { class: isAgreed ? 'comparison agreed' : 'comparison', style: { '--nodes': columns.length } },
         h('thead', null, h('tr', null, h('th', { scope: 'col' }, 'Field'), headings)),
-        h('tbody', null, rows.map(line)),
+        h('tbody', null, status && line(status), rows.map(line)),
       ),
     ),
     more,
@@ -110,13 +131,24 @@ function Comparison({ subject, copies }) {
 /** @param {{subject: Subject}} props */
 function Composer({ subject }) {
   const cluster = useCluster();
-  const { run, error } = useAction();
   const command = useCommand(subject);
-  const write = submits((fields) =>
-    run(async () =>
-      ask('POST', cluster.at(fields.node ?? cluster.self, pathOf(subject)), { body: command.body(fields) }),
-    ),
-  );
+  // Each node has its own write in flight, so that a slow one does not block the others.
+  const [writes, setWrites] = useState(/** @type {Record<string, {isBusy?: boolean, error?: string}>} */ ({}));
+  const write = submits(async ({ node = cluster.self, ...fields }) => {
+    if (writes[node]?.isBusy) return;
+    setWrites((old) => ({
+      ...Object.fromEntries(Object.entries(old).filter(([, it]) => it.isBusy)),
+      [node]: { isBusy: true },
+    }));
+    let error = '';
+    try {
+      await ask('POST', cluster.at(node, pathOf(subject)), { body: command.body(fields) });
+    } catch (failure) {
+      error = `${node}: ${messageOf(failure)}`;
+    }
+    setWrites((old) => ({ ...old, [node]: { error } }));
+    refresh();
+  });
   return h(
     'form',
     { class: 'composer', onSubmit: write },
@@ -137,6 +169,7 @@ function Composer({ subject }) {
               name: 'node',
               value: name,
               'aria-label': `Write to ${name}`,
+              'aria-disabled': Boolean(writes[name]?.isBusy),
               style: colourOf(cluster, name),
             },
             name,
@@ -144,17 +177,19 @@ function Composer({ subject }) {
         ),
       ),
     ),
-    problem(error),
+    Object.values(writes).map(({ error }) => problem(error)),
   );
 }
 
-/** @param {{subject: Subject, copies: Copy[], title: string, isReadOnly?: boolean}} props */
-export function Copies({ subject, copies, title, isReadOnly }) {
+/** @param {{subject: Subject, copies: Copy[], title: string, askedType?: string, isReadOnly?: boolean}} props */
+export function Copies({ subject, copies, title, askedType, isReadOnly }) {
   const { mayWrite } = useCluster();
   return panel(
     'copies',
     title,
     h('p', { role: 'status', class: 'verdict' }, badge(...verdictOn(copies))),
+    askedType !== subject.type &&
+      h('p', { class: 'notice warn' }, `This key has the type ${subject.type}, not ${askedType}.`),
     h(Comparison, { subject, copies }),
     mayWrite && !isReadOnly && h(Composer, { subject }),
   );

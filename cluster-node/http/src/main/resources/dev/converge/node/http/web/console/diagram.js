@@ -6,7 +6,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { causesOf, concurrentSpans, hasSeen, nameOf } from './causality.js';
 import { useCluster } from './cluster.js';
 import { summaryOf } from './documents.js';
-import { finalityOf } from './event.js';
+import { fateOf, finalityOf } from './event.js';
 import { colourOf, NodeName } from './ui.js';
 
 // In pixels.
@@ -20,7 +20,7 @@ const CLEARANCE = 14;
 const MOVES = { ArrowLeft: -1, ArrowRight: 1, Home: -Infinity, End: Infinity };
 
 /** @type {Record<string, string>} */
-const GLYPHS = { discarded: '×', escalated: '!', replaced: '~' };
+const GLYPHS = { discarded: '×', escalated: '!', replaced: '~', overwritten: '↓' };
 
 /** @typedef {{x: number, y: number}} Point */
 
@@ -130,10 +130,10 @@ export function Diagram({ events, selected, choose }) {
         onClick: () => choose(event), // Safari gives a clicked button no focus.
         onKeyDown: move,
       },
-      mark(event.decision, finalityOf(event)),
+      mark(event.loss ? 'overwritten' : event.decision, finalityOf(event)),
       h('strong', null, kind),
       h('span', { class: 'muted' }, values),
-      h('span', { class: 'visually-hidden' }, `${name}, ${event.decision}, ${finalityOf(event)}`),
+      h('span', { class: 'visually-hidden' }, `${name}, ${fateOf(event)}, ${finalityOf(event)}`),
     );
   };
 

@@ -2,6 +2,7 @@
 
 import { shortened } from './format.js';
 import { alignFields, isObject } from './json.js';
+import { tenureOf } from './states.js';
 
 const UPDATES = ['patched', 'replaced', 'written', 'edited'];
 /** The API sorts fields by name, but these usually identify a document. */
@@ -55,6 +56,25 @@ export function changesOf(payload) {
 }
 
 /**
+ * Returns the write that a decision about a document has chosen, and any other event as it is.
+ * @type {(payload: unknown) => unknown}
+ */
+export const writeOf = (payload) =>
+  isObject(payload) && payload.event === 'decided' && isObject(payload.outcome) ? payload.outcome : payload;
+
+/**
+ * Sums up what a decision has chosen. Its other fields name the conflict, and mean little in a line.
+ * @param {Record<string, unknown>} decision
+ */
+function choiceOf({ conflict, sides, outcome, ...others }) {
+  const chosen = isObject(outcome)
+    ? outcome
+    : Object.fromEntries(Object.entries(others).filter(([, it]) => it !== null));
+  const [kind, values] = summaryOf({ event: chosen });
+  return values || (isObject(outcome) ? kind : 'to keep the state');
+}
+
+/**
  * Returns JSON for reading: a string loses its quotes.
  * @type {(json: string) => string}
  */
@@ -73,7 +93,9 @@ export const needsName = (json) => ['true', 'false', 'null', '""'].includes(json
 export function summaryOf({ event: payload }) {
   const { event: kind, ...rest } = isObject(payload) ? payload : {};
   const isNamed = typeof kind === 'string';
-  if (kind === 'decided') return [kind, '']; // Its fields name the conflict, and mean little in a line.
+  if (kind === 'decided') return [kind, choiceOf(rest)];
+  if (kind === 'granted' && rest.owner && typeof rest.expiresAt === 'number')
+    return [kind, shortened(`to ${tenureOf(rest)}`, 100)];
   if (kind === 'deleted' && Object.keys(rest).join() === 'at') return [kind, ''];
   const changes = changesOf(payload);
   const values = alignFields([changes ?? (isNamed ? rest : payload)])

@@ -31,7 +31,24 @@ export const readable = ({ nodes }, reason) =>
 export const originOf = ({ time, by }) => moment(new Date(Number.parseInt(time, 10))) + (by ? ` by ${by}` : '');
 
 /** @param {EntityEvent} event */
-export const decisionBadge = ({ decision }) => badge(TONES[decision] ?? 'plain', decision);
+export const fateOf = ({ decision, loss }) =>
+  loss ? `${loss.isPartial ? 'partly ' : ''}overwritten by ${list(loss.by)}` : decision;
+
+/** @param {EntityEvent} event */
+export const decisionBadge = (event) => badge(event.loss ? 'warn' : (TONES[event.decision] ?? 'plain'), fateOf(event));
+
+/**
+ * Explains an event's fate: its own decision, and then that of the event that has overwritten it.
+ * @type {(cluster: Cluster, event: EntityEvent) => string}
+ */
+export const reasonOf = (cluster, { reason, loss }) =>
+  [
+    reason && readable(cluster, reason),
+    loss?.fields.length && `Overwritten: ${shortened(list(loss.fields), 200)}`,
+    loss?.reason && `Reason of ${loss.by[0]}: ${readable(cluster, loss.reason)}`,
+  ]
+    .filter(Boolean)
+    .join('. ');
 
 /** @param {EntityEvent} event */
 export const finalityOf = (event) => (event.final ? 'final' : 'tentative');
@@ -93,7 +110,7 @@ export function EventDetails({ event, events }) {
       badge('plain', finalityOf(event)),
       h('span', { class: 'muted small' }, originOf(event)),
     ),
-    event.reason && h('p', null, readable(cluster, event.reason)),
+    (event.reason || event.loss) && h('p', null, reasonOf(cluster, event)),
     event.duplicateOf && h('p', null, `Duplicate of ${nameOf(event.duplicateOf)}.`),
     h(Value, {
       value: event.replacement === undefined ? event.event : { written: event.event, replacement: event.replacement },

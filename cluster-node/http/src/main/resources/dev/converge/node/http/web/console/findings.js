@@ -16,6 +16,7 @@ const ALARMS = {
     'has an event that was set aside, or conflicts with a timer',
     'entity-types.html#events-that-do-not-fit',
   ],
+  oversold: ['has sold more than its stock', 'escrow.html#reclaim-a-share'],
   incompatible: ['cannot be rebuilt by the deployed code', 'changing-types.html#an-entity-responds-with-503'],
   differing: ['has different states for the same events', 'troubleshooting.html#replicas-diverge'],
   'too-late': ['received late events ordered before final ones', 'troubleshooting.html#replicas-diverge'],
@@ -154,6 +155,24 @@ export const suspensionOf = (name, nodes) =>
     .flatMap(({ status }) => status?.alarms ?? [])
     .find(({ kind, peer }) => kind === 'member-suspended' && peer === name);
 
+/** @type {(node: ClusterNode, nodes: ClusterNode[]) => Finding[]} */
+function ofSilence({ name, error, isDenied }, nodes) {
+  if (!error) return [];
+  if (isDenied)
+    return [warning(`Your role is insufficient to inspect ${name}`, error, 'monitoring.html#limits-of-the-console')];
+  const title = `${name} is not responding`;
+  // A node that still replicates is running, so its HTTP port or its tokens are at fault.
+  const isRunning = nodes.some(({ status }) => status?.peers.some(({ node, up }) => node === name && up));
+  if (isRunning) return [fault(title, error, 'monitoring.html#limits-of-the-console')];
+  return [
+    fault(
+      title,
+      `${error.replace(/\.$/, '')}. If it has stopped, start it again. Otherwise, check the network.`,
+      'node-down.html',
+    ),
+  ];
+}
+
 /** @type {(link: Link) => Generator<Finding>} */
 function* ofLink({ a, b, state, waiting }) {
   const title = `The link between ${a} and ${b} is ${state}`;
@@ -181,12 +200,7 @@ export function* ofFinality(nodes) {
 export function findingsOf(nodes, links, now, laggingSince) {
   const conflicts = Math.max(0, ...nodes.map(({ status }) => status?.conflicts ?? 0));
   const all = [
-    ...nodes.flatMap(({ name, error, isDenied }) => {
-      if (!error) return [];
-      return isDenied
-        ? warning(`Your role is insufficient to inspect ${name}`, error, 'monitoring.html#limits-of-the-console')
-        : fault(`${name} is not responding`, error, 'monitoring.html#limits-of-the-console');
-    }),
+    ...nodes.flatMap((node) => ofSilence(node, nodes)),
     ...nodes.flatMap(({ name, status }) => (status ? [...ofNode(name, status, now)] : [])),
     ...nodes.flatMap(({ name }) => {
       const alarm = suspensionOf(name, nodes);

@@ -3,16 +3,17 @@
 /** @import { Params } from './route.js' */
 /** @import { Answer, EntityEvent, HistoryPage, Subject } from './types.js' */
 import { Fragment, h } from 'preact';
-import { useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import { pathOf, withQuery } from './api.js';
 import { nameOf } from './causality.js';
 import { useCluster } from './cluster.js';
 import { OpenConflicts } from './conflict.js';
 import { Diagram, Legend } from './diagram.js';
 import { summaryOf } from './documents.js';
-import { decisionBadge, EventDetails, finalityOf, originOf, readable } from './event.js';
+import { decisionBadge, EventDetails, finalityOf, originOf, readable, reasonOf } from './event.js';
 import { count, number } from './format.js';
 import { useAnswer } from './live.js';
+import { withLosses } from './losses.js';
 import { amend } from './route.js';
 import { button, empty, NodeName, panel, problem, select, submits, table } from './ui.js';
 import { Value } from './value.js';
@@ -65,7 +66,7 @@ function EventTable({ events, selected }) {
       cells: [
         h(NodeName, { name: nameOf(event.dot) }),
         summaryOf(event).join(' '),
-        [decisionBadge(event), ' ', readable(cluster, event.reason ?? '')],
+        [decisionBadge(event), ' ', reasonOf(cluster, event)],
         finalityOf(event),
         originOf(event),
       ],
@@ -90,13 +91,14 @@ const rangeOf = ({ from, total, events }) =>
 
 /** @param {{subject: Subject, params: Params, children?: import('preact').ComponentChildren}} props */
 export function History({ subject, params, children }) {
-  const { self, nodes, at } = useCluster();
+  const cluster = useCluster();
+  const { self, nodes, at } = cluster;
   const node = params.at ?? self;
   const path = at(node, `${pathOf(subject)}/history`);
   const [showsState, setShowsState] = useState(false);
   /** @type {Answer<HistoryPage>} */
   const { data: page, error } = useAnswer(withQuery(path, { from: params.from ?? -PAGE, limit: PAGE }));
-  const events = page?.events ?? [];
+  const events = useMemo(() => withLosses(page?.events ?? [], (text) => readable(cluster, text)), [page]);
   const selected = events.find(({ dot }) => nameOf(dot) === params.event) ?? events.at(-1);
   // A choice pins the page, or new events would push the chosen one out, and the focus with it.
   /** @param {EntityEvent} event */

@@ -15,6 +15,7 @@ import { count, number } from './format.js';
 import { conflictList, entityTable, groupTable, idList, keyList } from './lists.js';
 import { useAnswer, useAnswers } from './live.js';
 import { useCounts } from './overview.js';
+import { Picker } from './picker.js';
 import { amend, href } from './route.js';
 import { badge, button, empty, inputValue, manualLink, pageHead, panel, problem } from './ui.js';
 
@@ -61,29 +62,31 @@ const paged = ({ data, error }, { after, prefix }, show, ...ifNone) => [
 
 /** @param {{params: Params}} props */
 function KeyList({ params }) {
-  const { prefix, after } = params;
+  const { after } = params;
+  const prefix = params.prefix?.trim();
   /** @type {Answer<Keys>} */
   const answer = useAnswer(dataPath(undefined, { prefix, after, limit: PAGE }));
-  const first = href('show', { type: 'pncounter', key: 'visits' });
-  const invitation = useCluster().mayWrite && h('a', { href: first }, 'Create one');
+  const { types, mayWrite } = useCluster();
   return panel(
     'list',
     'Store keys',
     filterInput('Filter by key prefix', params),
-    paged(answer, params, keyList, 'No keys yet. ', invitation),
+    paged(answer, params, keyList, 'No keys yet.'),
+    mayWrite && h(Picker, { types: { ...types, entities: [] }, page: 'show', action: 'New key' }),
   );
 }
 
 /** @param {{type: string, params: Params}} props */
 function EntityList({ type, params }) {
-  const { prefix, after, filter = '' } = params;
+  const { after, filter = '' } = params;
+  const prefix = params.prefix?.trim();
   /** @type {Answer<Matches>} */
   const { data, error } = useAnswer(
     dataPath(type, { prefix, after, states: 'true', limit: filter ? SCANNED : ROWS }),
     filter ? SCAN_INTERVAL_MILLIS : SLOW_INTERVAL_MILLIS,
   );
   const page = useMemo(() => data && filtered(data, filter, ROWS), [data, filter]);
-  const invitation = useCluster().mayWrite && h('a', { href: href('show', { type, id: 'first' }) }, 'Create one');
+  const { mayWrite } = useCluster();
   // A page can be empty although others follow, because the node leaves out deleted documents.
   const isPartial = Boolean(filter || page?.next);
   return panel(
@@ -108,8 +111,9 @@ function EntityList({ type, params }) {
       { data: page, error },
       isPartial ? { after } : params,
       (shown) => entityTable(type, shown),
-      ...(isPartial ? ['Nothing to show on this page.'] : ['No entities yet. ', invitation]),
+      isPartial ? 'Nothing to show on this page.' : 'No entities yet.',
     ),
+    mayWrite && h(Picker, { types: { entities: [type], store: [] }, page: 'show', action: 'New entity' }),
   );
 }
 
@@ -245,7 +249,12 @@ export function ConflictsPage({ params }) {
 export function DevicesPage({ params }) {
   /** @type {Answer<Devices>} */
   const answer = useAnswer(
-    withQuery('/v1/devices', { prefix: params.prefix, user: params.user, after: params.after, limit: PAGE }),
+    withQuery('/v1/devices', {
+      prefix: params.prefix?.trim(),
+      user: params.user?.trim(),
+      after: params.after,
+      limit: PAGE,
+    }),
     SLOW_INTERVAL_MILLIS,
   );
   const { data } = answer;
@@ -279,7 +288,8 @@ export function DevicesPage({ params }) {
 }
 
 /** @param {{params: Params}} props */
-export function SearchPage({ params: { q: prefix = '' } }) {
+export function SearchPage({ params: { q = '' } }) {
+  const prefix = q.trim();
   const { types, hasDevices } = useCluster();
   const query = { prefix, limit: HITS };
   const sources = ['', ...types.entities].map((type) => ({

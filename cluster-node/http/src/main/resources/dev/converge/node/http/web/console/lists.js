@@ -7,6 +7,7 @@ import { summaryOf, unquoted } from './documents.js';
 import { cellsOf, columnsOf } from './entity-rows.js';
 import { readable } from './event.js';
 import { count, list, number, shortened, withShortIds } from './format.js';
+import { statusOf } from './states.js';
 import { NodeName, subjectLink, table } from './ui.js';
 
 const MOST_COLUMNS = 6;
@@ -49,7 +50,9 @@ export function entityTable(type, { entities, problems = [] }) {
   if (entities.length + problems.length === 0) return null;
   /** @param {string} id */
   const link = (id) => subjectLink({ kind: 'entity', type, id }, withShortIds(id));
-  const rows = entities.map(({ id, state }) => ({ id, fields: cellsOf(state) }));
+  const statuses = entities.map(({ id, state }) => ({ key: id, cells: [link(id), statusOf(type, state)] }));
+  const hasStatuses = statuses.some(({ cells: [, status] }) => status);
+  const rows = hasStatuses ? [] : entities.map(({ id, state }) => ({ id, fields: cellsOf(state) }));
   const names = columnsOf(rows.map(({ fields }) => fields));
   const columns = names.slice(0, MOST_COLUMNS);
   const hidden = names.slice(MOST_COLUMNS);
@@ -58,6 +61,7 @@ export function entityTable(type, { entities, problems = [] }) {
   return h(
     'div',
     { class: 'stack', style: { '--id-length': longestId } },
+    hasStatuses && table(['ID', 'Status'], statuses),
     rows.length > 0 &&
       table(
         ['ID', ...columns.map((name) => (name.trim() ? shortened(name, LONGEST_NAME) : JSON.stringify(name)))],

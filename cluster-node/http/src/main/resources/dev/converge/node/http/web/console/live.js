@@ -11,7 +11,7 @@ const PAUSE_PER_WORK = 3;
 
 let isPaused = false;
 
-const refresh = () => signals.dispatchEvent(new Event('refresh'));
+export const refresh = () => signals.dispatchEvent(new Event('refresh'));
 
 /** @param {boolean} paused */
 export function pause(paused) {
@@ -43,8 +43,8 @@ function poll(read, interval, deliver) {
     const { signal } = request;
     const start = performance.now();
     const answer = await read(signal).then(
-      (data) => ({ data, error: undefined, isDenied: false }),
-      (error) => ({ error: messageOf(error), isDenied: error?.cause === 403 }),
+      (data) => ({ data, error: undefined, isDenied: false, isRejected: false }),
+      (error) => ({ error: messageOf(error), isDenied: error?.cause === 403, isRejected: error?.cause <= 500 }),
     );
     if (signal.aborted) return;
     deliver(answer);

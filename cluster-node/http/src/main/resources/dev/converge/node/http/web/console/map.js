@@ -108,7 +108,7 @@ export function ClusterMap() {
   return panel(
     'map',
     cluster.worker ? 'Regions and links' : 'Nodes and links',
-    mayCut && button('Heal all', hasCuts, () => run(() => heal(cluster, links)), 'heal-all'),
+    mayCut && button('Heal all', hasCuts && !busy, () => run(() => heal(cluster, links)), 'heal-all'),
     h(
       'div',
       { class: 'map', style: { '--nodes': nodes.length } },

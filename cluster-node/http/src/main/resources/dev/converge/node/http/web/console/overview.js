@@ -107,7 +107,12 @@ function RecentWrites() {
   return panel(
     'recent',
     'Recent writes',
-    data && h('p', { class: 'muted small' }, 'Final events since you opened this page'),
+    data &&
+      h(
+        'p',
+        { class: 'muted small' },
+        'Final events of entities since you opened this page. Store writes are not listed.',
+      ),
     error && h('p', { class: 'notice warn' }, error),
     hasGap && h('p', { class: 'muted small' }, 'There were too many writes to follow, so later ones were skipped.'),
     entries.length > 0

@@ -1,13 +1,14 @@
 // The guided tour. Each step acts on the real cluster, and the next waits until the nodes show its effect.
 
-/** @import { Cluster, Copy, Subject } from './types.js' */
+/** @import { Answer, Cluster, Copy, EntityEvent, HistoryPage, Subject } from './types.js' */
 import { h } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { ask, pathOf } from './api.js';
+import { areConcurrent } from './causality.js';
 import { cut, heal, uncut, useCluster } from './cluster.js';
 import { eventsIn } from './copies.js';
 import { outliers } from './json.js';
-import { useAction } from './live.js';
+import { useAction, useAnswer } from './live.js';
 import { amend, href } from './route.js';
 import { button, problem } from './ui.js';
 
@@ -19,15 +20,21 @@ import { button, problem } from './ui.js';
  * @property {boolean} ready whether the nodes show what the text says
  * @property {string} label of the button
  * @property {() => unknown} act
+ * @property {boolean} [isDetour] whether the tour stays at its position after the action
  */
+
+/** The positions of the steps during which a node is isolated. */
+const ISOLATED = 3;
+const DIVERGED = 4;
+const BOTH_WRITTEN = 5;
 
 /** Starts with a new cart, so that the tour can be taken again. */
 export function startTour() {
   location.hash = href('', { type: 'cart', id: `tour-${Math.random().toString(36).slice(2, 7)}`, tour: '1' });
 }
 
-/** @type {(cluster: Cluster, subject: Subject, copies: Copy[]) => {steps: Step[], rejoin: () => Promise<unknown>}} */
-function script(cluster, subject, copies) {
+/** @param {Cluster} cluster @param {Subject} subject @param {Copy[]} copies @param {EntityEvent[]} events those of the serving node */
+function script(cluster, subject, copies, events) {
   const near = cluster.self;
   const names = cluster.nodes.map(({ name }) => name);
   const far = names.findLast((name) => name !== near) ?? near;
@@ -38,6 +45,13 @@ function script(cluster, subject, copies) {
   const have = (nodes, events) => copies.every((copy) => !nodes.includes(copy.node) || eventsIn(copy) >= events);
   const agree = !outliers(copies.map(({ version }) => version)).includes(true);
   const rejoin = () => Promise.all(rest.map((peer) => uncut(cluster, far, peer)));
+  const farLinks = cluster.links.filter(({ a, b }) => a === far || b === far);
+  const isIsolated = farLinks.every(({ state }) => state === 'cut');
+  const [, second, third] = events;
+  const hasConflict = Boolean(second && third && areConcurrent(second, third));
+  // The removal has reached the other side before the addition that should have missed it.
+  const isSpoiled = third ? !hasConflict : Boolean(second && second.dot.replica !== events[0]?.dot.replica);
+  /** @type {Step[]} */
   const steps = [
     {
       title: 'Every node accepts writes',
@@ -59,7 +73,7 @@ function script(cluster, subject, copies) {
       title: `${far} is isolated`,
       text: 'A leader-based database would reject writes on this side of the partition. This node stays available, so a customer can empty the cart there.',
       look: 'map',
-      ready: cluster.links.every(({ a, b, state }) => state === 'cut' || (a !== far && b !== far)),
+      ready: isIsolated,
       label: `Remove the tea on ${far}`,
       act: () => write(far, { command: 'remove', item: 'tea' }),
     },
@@ -67,7 +81,7 @@ function script(cluster, subject, copies) {
       title: 'The replicas have diverged',
       text: `Only ${far} has seen the removal. Meanwhile, a client on the other side of the partition adds more tea.`,
       look: 'copies',
-      ready: have([far], 2),
+      ready: have([far], 2) && isIsolated,
       label: `Add 5 tea on ${near}`,
       act: () => write(near, { command: 'add', item: 'tea', quantity: 5 }),
     },
@@ -75,7 +89,7 @@ function script(cluster, subject, copies) {
       title: '7 tea on one side, none on the other',
       text: 'Both writes are committed and acknowledged, but neither side has seen the other. What will the cart contain when the partition heals?',
       look: 'copies',
-      ready: have(rest, 2),
+      ready: have(rest, 2) && Boolean(second) && isIsolated,
       label: 'Heal the network',
       act: () => Promise.all([rejoin(), heal(cluster, cluster.links)]),
     },
@@ -83,7 +97,7 @@ function script(cluster, subject, copies) {
       title: 'All nodes converge on 5 tea',
       text: 'The nodes exchanged missing events, and each computed the same state independently. No write was lost.',
       look: 'copies',
-      ready: have(names, 3) && agree,
+      ready: have(names, 3) && agree && hasConflict,
       label: 'Show me why',
       act: () => amend({ event: `${cluster.nodes[names.indexOf(far)]?.status?.replica}:1` }),
     },
@@ -96,15 +110,59 @@ function script(cluster, subject, copies) {
       act: () => amend({ event: undefined }),
     },
   ];
-  return { steps, rejoin };
+  const detour = { look: 'map', ready: true, isDetour: true };
+  /** Returns what to show at a position, also if the user has healed the links. @type {(position: number) => Step | undefined} */
+  const stepAt = (position) => {
+    if (position >= DIVERGED && isSpoiled)
+      return {
+        ...detour,
+        title: 'The network was healed too early',
+        text: `${near} received the removal before more tea was added, so the writes are not concurrent, and there is no conflict to show.`,
+        label: 'Start again',
+        act: startTour,
+      };
+    if (position === ISOLATED && !isIsolated)
+      return {
+        ...detour,
+        title: `Waiting until ${far} is isolated`,
+        text: 'This step needs a network partition. If you have healed the links, cut them again.',
+        label: `Isolate ${far}`,
+        act: () => cut(cluster, far, rest),
+      };
+    return steps[position - 1];
+  };
+  return { stepAt, length: steps.length, hasConflict, rejoin };
+}
+
+/** Calls the latest function when its component or the page goes away, and tells whether the component has. @param {() => void} leave */
+function useLeaving(leave) {
+  const state = useRef({ leave, hasLeft: false }).current;
+  state.leave = leave;
+  useEffect(() => {
+    const hide = () => state.leave();
+    addEventListener('pagehide', hide);
+    return () => {
+      removeEventListener('pagehide', hide);
+      state.hasLeft = true;
+      state.leave();
+    };
+  }, []);
+  return () => state.hasLeft;
 }
 
 /** @param {{position: number, subject: Subject, copies: Copy[]}} props counts steps from 1 */
-export function Tour({ position, subject, copies }) {
-  const { steps, rejoin } = script(useCluster(), subject, copies);
+export function Tour({ position: reached, subject, copies }) {
+  const cluster = useCluster();
+  /** @type {Answer<HistoryPage>} */
+  const { data } = useAnswer(`/v1${pathOf(subject)}/history`);
+  const { stepAt, length, hasConflict, rejoin } = script(cluster, subject, copies, data?.events ?? []);
+  // The serving node has both writes only after the healing, whoever has done it.
+  const position = reached === BOTH_WRITTEN && hasConflict ? reached + 1 : reached;
+  // If this fails, the map still shows the links that are cut.
+  const hasLeft = useLeaving(() => position >= ISOLATED && position <= BOTH_WRITTEN && rejoin().catch(() => {}));
   const { run, busy, error } = useAction();
   const bar = useRef(/** @type {HTMLElement | null} */ (null));
-  const step = steps[position - 1];
+  const step = stepAt(position);
   useEffect(() => bar.current?.querySelector('button')?.focus({ preventScroll: true }), []);
   useEffect(
     () => document.getElementById(step?.look ?? '')?.scrollIntoView({ block: 'nearest' }),
@@ -112,35 +170,44 @@ export function Tour({ position, subject, copies }) {
   );
   if (!step) return null;
 
+  const obstacle = position < ISOLATED || position > BOTH_WRITTEN ? cluster.findings[0] : undefined;
   const close = () => {
     amend({ tour: undefined });
     document.querySelector('main')?.focus({ preventScroll: true });
   };
   const next = async () => {
     await step.act();
-    if (position < steps.length) amend({ tour: String(position + 1) });
+    if (hasLeft()) await rejoin();
+    else if (step.isDetour) return;
+    else if (position < length) amend({ tour: String(position + 1) });
     else close();
   };
   return h(
     'section',
-    { id: 'tour', ref: bar, 'aria-label': 'Tour', style: { '--progress': position / steps.length } },
+    { id: 'tour', ref: bar, 'aria-label': 'Tour', style: { '--progress': position / length } },
     h(
       'div',
       { 'aria-live': 'polite', 'aria-atomic': true },
       h(
         'h2',
         null,
-        h('span', { class: 'step' }, `Step ${position} of ${steps.length} `),
+        h('span', { class: 'step' }, `Step ${position} of ${length} `),
         step.ready ? step.title : 'Waiting for the nodes…',
       ),
-      h('p', null, step.ready ? step.text : 'The tour continues when all nodes show the result of the last step.'),
+      h(
+        'p',
+        null,
+        step.ready
+          ? step.text
+          : `The tour continues when all nodes show the result of the last step.${obstacle ? ` ${obstacle.title}.` : ''}`,
+      ),
       problem(error),
     ),
     h(
       'div',
       { class: 'row' },
       button(step.label, step.ready && !busy, () => run(next), 'primary'),
-      position < steps.length && button('Exit tour', !busy, () => run(() => rejoin().finally(close)), 'quiet'),
+      position < length && button('Exit tour', !busy, () => run(() => rejoin().finally(close)), 'quiet'),
     ),
   );
 }

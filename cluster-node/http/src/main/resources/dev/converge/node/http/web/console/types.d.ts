@@ -9,7 +9,7 @@ declare global {
 
 export type Tone = 'good' | 'warn' | 'bad' | 'info' | 'plain';
 /** The last good answer, and the error if the last request failed. */
-export type Answer<T> = { data?: T; error?: string; isDenied?: boolean };
+export type Answer<T> = { data?: T; error?: string; isDenied?: boolean; isRejected?: boolean };
 /** An entity, or a key of the store. */
 export type Subject = { kind: 'entity' | 'key'; type: string; id: string };
 export type Version = Record<string, number>;
@@ -56,6 +56,17 @@ export type EntityEvent = Causal & {
   duplicateOf?: Dot;
   final?: boolean;
   state?: unknown;
+  /** Added by the console. */
+  loss?: Loss;
+};
+/** The events that have overwritten a write, the fields if they are known, and the first winner's reason. */
+export type Loss = { by: string[]; fields: string[]; isPartial: boolean; reason: string | null };
+export type Schedule = {
+  name: string;
+  times: string;
+  lastRun: string | null;
+  lastFinished: string | null;
+  nextRun: string;
 };
 export type HistoryPage = { events: EntityEvent[]; from: number; total: number; truncatedBefore?: number };
 export type FeedEntry = Pick<EntityEvent, 'dot' | 'time' | 'by' | 'event' | 'decision'> & {
@@ -224,6 +235,7 @@ export type Cluster = {
   mayCut: boolean;
   mayRevoke: boolean;
   maySeeReaders: boolean;
+  maySeeSchedules: boolean;
   hasDevices: boolean;
   hasNotes: boolean;
   /** Outlives the first page, which therefore catches up when it is opened again. */
@@ -239,6 +251,10 @@ export type Copy = {
   node: string;
   known: boolean;
   isDenied?: boolean;
+  /** Whether the error is the node's own response. */
+  isRejected?: boolean;
+  /** The type that a key has. */
+  type?: string;
   error?: string;
   value?: unknown;
   version?: Version;
