@@ -25,6 +25,12 @@ final class PeerDigests {
   private static final int PUSHED_STRIKE = 1;
   private static final int RELAYED_STRIKE = 4;
 
+  /**
+   * The version in which all buckets are empty, so that the first digests are those of the others.
+   * In 0.7.0 it can have data; the result then fails its check, and all digests are requested.
+   */
+  static final long EMPTY = 1;
+
   /** The consecutive mismatches of each bucket, weighted higher if it was not pushed in between. */
   private final int[] strikes = new int[Buckets.COUNT];
 
@@ -33,7 +39,7 @@ final class PeerDigests {
   /** The digests at the last comparison; zeros if they were equal to the local ones. */
   private final long[] previous = new long[Buckets.COUNT];
 
-  private long version;
+  private long version = EMPTY;
 
   /** Buckets that the peer has pushed something of since the last comparison. */
   private BitSet pushed = new BitSet();
@@ -51,6 +57,11 @@ final class PeerDigests {
   /** Returns the version of the digests; 0 if the next comparison must ask for all. */
   long version() {
     return version;
+  }
+
+  /** Returns whether the peer has sent digests, so that the next ones are few. */
+  boolean isKnown() {
+    return version > EMPTY;
   }
 
   long of(int bucket) {

@@ -270,7 +270,7 @@ public final class StoreGossip {
       pushNext(peer, now);
       tickPulls(peer, now);
       // During a pull, only a cheap comparison is worth learning what the peer is pushing.
-      if (now >= peer.compareAt && (peer.pull == null || peer.digests.version() > 0)) {
+      if (now >= peer.compareAt && (peer.pull == null || peer.digests.isKnown())) {
         compare(peer, now);
       }
       if (isRetry) {
@@ -426,14 +426,16 @@ public final class StoreGossip {
           closed.buckets().forEach(bucket -> restartGaps.closed(sender.name(), bucket));
       case Digests digests -> {
         // The first digests may have waited long for the link, and then lack the latest pushes.
-        if (peer.digests.version() > 0 || digests.status().version() == 0) {
+        if (peer.digests.isKnown() || digests.status().version() == 0) {
           peer.unansweredSince = null;
         }
         peer.digests.update(digests);
         differs(peer, sender.name(), digests.status(), now);
       }
       case ChangedDigests changes -> {
-        peer.unansweredSince = null;
+        if (peer.digests.isKnown()) {
+          peer.unansweredSince = null;
+        }
         if (peer.digests.update(changes)) {
           differs(peer, sender.name(), changes.status(), now);
         }

@@ -44,7 +44,7 @@ final class SyncResponder {
   private final long[] digests = new long[Buckets.COUNT];
 
   private final long[] changedIn = new long[Buckets.COUNT];
-  private long version;
+  private long version = PeerDigests.EMPTY;
 
   SyncResponder(LocalStore store) {
     this.store = store;
@@ -89,7 +89,8 @@ final class SyncResponder {
         changed.put(i, digest);
       }
     }
-    return compare.since() == 0
+    // A changed digest also needs its number.
+    return compare.since() == 0 || changed.size() > Buckets.COUNT * 4 / 5
         ? new Digests(Arrays.stream(digests).boxed().toList(), status)
         : new ChangedDigests(changed, root(i -> digests[i]), status);
   }

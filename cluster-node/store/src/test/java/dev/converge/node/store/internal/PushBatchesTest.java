@@ -147,12 +147,60 @@ class PushBatchesTest {
     assertThat(comparisons).isBetween(10, 40);
   }
 
+  private StoreMessage.Compare comparisonAt(long millis) {
+    return (StoreMessage.Compare) sync.step(StoreGossip.Tick.TICK, millis).get(0).body();
+  }
+
+  @Test
+  void theFirstDigestsAreOnlyThoseOfBucketsWithData() {
+    meet();
+    increment(there, "k");
+    SyncResponder responder = new SyncResponder(there);
+    responder.respond(new StoreMessage.Compare(0, 0), BitSet::new); // to another peer
+
+    StoreMessage.Body first = responder.respond(comparisonAt(1_000), BitSet::new);
+
+    assertThat(first)
+        .isInstanceOfSatisfying(
+            StoreMessage.ChangedDigests.class,
+            it -> assertThat(it.changed()).containsOnlyKeys(Buckets.of("k")));
+    receive(first);
+    assertThat(pullsAfter(responder.respond(comparisonAt(2_000), BitSet::new))).isTrue();
+  }
+
+  @Test
+  void aFullStoreSendsAllDigestsBecauseTheyNeedNoNumbers() {
+    meet();
+    IntStream.range(0, 3 * Buckets.COUNT)
+        .forEach(i ->
+            there.update(
+                Key.of("k" + i, StoreType.PNCOUNTER),
+                (c, w) -> c.increment(w.replica(), 1),
+                B,
+                false));
+    save(there);
+
+    assertThat(new SyncResponder(there).respond(comparisonAt(1_000), BitSet::new))
+        .isInstanceOf(StoreMessage.Digests.class);
+  }
+
+  @Test
+  void aPeerWhoseFirstVersionHadDataIsAskedForAllDigests() {
+    meet();
+    increment(there, "k");
+
+    // That is how 0.7.0 responds: nothing has changed since its first version.
+    receive(new StoreMessage.ChangedDigests(Map.of(), new SyncResponder(there).root(), status(2)));
+
+    assertThat(sinceOfComparisonAt(1_000)).isZero();
+  }
+
   private static StoreMessage.Status status(long version) {
     return new StoreMessage.Status(new BitSet(), new BitSet(), version);
   }
 
   private long sinceOfComparisonAt(long millis) {
-    return ((StoreMessage.Compare) sync.step(StoreGossip.Tick.TICK, millis).get(0).body()).since();
+    return comparisonAt(millis).since();
   }
 
   @Test
