@@ -111,6 +111,9 @@ final class Connection {
   /** As of the last data, because messages for a dead peer wait too. */
   private boolean wasCongested;
 
+  /** When any connection last had data from the peer. */
+  private long peerHeardAt;
+
   private long lookedAt;
   private long wroteAt;
   private @Nullable String end;
@@ -120,6 +123,7 @@ final class Connection {
     this.owesEcho = !isCaller;
     this.handshake = handshake;
     this.heardAt = now;
+    this.peerHeardAt = now;
     this.lookedAt = now;
     this.wroteAt = now;
   }
@@ -331,11 +335,19 @@ final class Connection {
   @Nullable String end(long now) {
     heardAt = Math.min(now, heardAt + Math.max(0, now - lookedAt - LOOK));
     lookedAt = now;
-    long limit = wasCongested ? CONGESTED * silence : silence;
+    // The first losses of a burst precede any sign of congestion. A dead peer's connections, by
+    // contrast, all fall silent within one heartbeat.
+    boolean isPeerAlive = peerHeardAt - heardAt > 2 * HEARTBEAT;
+    long limit = wasCongested || isPeerAlive ? CONGESTED * silence : silence;
     if (end == null && now - heardAt >= limit) {
       end = peer() + " timed out after " + limit + " ms without data";
     }
     return end;
+  }
+
+  /** Notes when any connection last had data from the peer. */
+  void peerWasHeardAt(long time) {
+    peerHeardAt = time;
   }
 
   /** Ends the connection from this side. */

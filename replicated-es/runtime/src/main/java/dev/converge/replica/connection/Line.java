@@ -6,6 +6,8 @@ import dev.converge.replica.peer.Traffic;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +17,14 @@ final class Line {
   private final Connection connection;
   private final Predicate<String> cut;
   private final ToLongFunction<String> delayNanos;
+  private final Function<String, AtomicLong> lastHeard;
   private volatile @Nullable InetAddress remoteHost;
   private volatile boolean wasClosedByPeer;
   private boolean wasCut;
+
+  /** Shared by all lines to the peer; null until this one is up. */
+  private @Nullable AtomicLong peerHeardAt;
+
   private @Nullable Runnable wake;
 
   /** True if the socket was ready for more and there was nothing to write. */
@@ -28,8 +35,14 @@ final class Line {
    *
    * @param cut whether the network is to look as if it lost all that the peer and this node say
    * @param delayNanos the simulated delay of a peer's messages
+   * @param lastHeard returns a peer's time of its last data on any line
    */
-  Line(Connection connection, Predicate<String> cut, ToLongFunction<String> delayNanos) {
+  Line(
+      Connection connection,
+      Predicate<String> cut,
+      ToLongFunction<String> delayNanos,
+      Function<String, AtomicLong> lastHeard) {
+    this.lastHeard = lastHeard;
     this.delayNanos = delayNanos;
     this.connection = connection;
     this.cut = cut;
@@ -107,7 +120,16 @@ final class Line {
   }
 
   synchronized List<Message> received(ByteBuffer bytes) {
-    return isCut() ? List.of() : connection.received(bytes, now());
+    if (isCut()) {
+      return List.of();
+    }
+    long now = now();
+    List<Message> messages = connection.received(bytes, now);
+    if (connection.isUp()) {
+      peerHeardAt = peerHeardAt == null ? lastHeard.apply(connection.peer()) : peerHeardAt;
+      peerHeardAt.set(now);
+    }
+    return messages;
   }
 
   synchronized byte @Nullable [] next() {
@@ -117,6 +139,9 @@ final class Line {
   }
 
   synchronized @Nullable String end() {
+    if (peerHeardAt != null) {
+      connection.peerWasHeardAt(peerHeardAt.get());
+    }
     return connection.end(now());
   }
 

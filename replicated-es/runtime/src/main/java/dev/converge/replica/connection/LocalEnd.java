@@ -6,7 +6,10 @@ import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -29,6 +32,7 @@ final class LocalEnd {
   private final ConnectionSettings settings;
   private final PartitionLayout layout;
   private final RecentMismatches mismatches = new RecentMismatches();
+  private final Map<String, AtomicLong> lastHeard = new ConcurrentHashMap<>();
   private final NameClaims claims;
   private final OwnName ownName;
 
@@ -164,7 +168,12 @@ final class LocalEnd {
     return new Line(
         connection.endingAfter(settings.silence().toMillis()),
         this::isCut,
-        peer -> delayNanos.applyAsLong(peer));
+        peer -> delayNanos.applyAsLong(peer),
+        // A region's workers share their name, so another connection proves nothing about one.
+        peer ->
+            identity == null
+                ? new AtomicLong()
+                : lastHeard.computeIfAbsent(peer, _ -> new AtomicLong()));
   }
 
   private byte[] number() {

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
 import java.util.zip.Deflater;
 import org.junit.jupiter.api.Test;
@@ -97,6 +98,19 @@ class ConnectionTest {
 
     assertThat(silenceUntilEnd(caller, 200)).isEqualTo(2 * Connection.SILENCE);
     assertThat(silenceUntilEnd(called, 200)).isEqualTo(2 * Connection.SILENCE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"500, 1", "1500, 2"})
+  void aConnectionWaitsForRetransmissionsIfAnotherShowsThatItsPeerIsAlive(
+      long heardElsewhere, int factor) {
+    Connection caller = connect();
+    caller.received(ByteBuffer.wrap(Objects.requireNonNull(called.next(0))), 0);
+
+    for (Connection end : List.of(caller, called)) {
+      end.peerWasHeardAt(heardElsewhere);
+      assertThat(silenceUntilEnd(end, 0)).isEqualTo(factor * Connection.SILENCE);
+    }
   }
 
   @Test
