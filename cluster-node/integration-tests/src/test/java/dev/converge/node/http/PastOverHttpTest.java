@@ -65,8 +65,8 @@ class PastOverHttpTest {
       }
 
       for (int half = 0; half < 2; half++) {
-cluster.writeAll(0, "counter/c", Collections.nCopies(600, json("{'command':'increment'}")));
-}
+        cluster.writeAll(0, "counter/c", Collections.nCopies(600, json("{'command':'increment'}")));
+      }
       cluster.pass(Duration.ofDays(40));
       cluster.awaitCompaction("counter/c");
       cluster.stop(0);
