@@ -69,7 +69,8 @@ async function past(trial, events) {
   const route = `entities/doc/d0/past?at=${new Date(Number.parseInt(middle.time, 10)).toISOString()}`;
   const first = await get(node, route);
   assert.ok(first.final);
-  return trial.repeated(200, async () => assert.deepEqual(await get(node, route), first));
+  const time = await trial.repeated(500, async () => assert.deepEqual(await get(node, route), first));
+  return [time, await node.heap()];
 }
 
 async function hot(trial, events) {
@@ -132,7 +133,12 @@ export const HISTORY = {
   'download-new': { units: ['Document of a first download'], n: 2000, of: 'new documents', measure: downloadNew },
   webhook: { units: ['Event of a webhook backlog'], n: 10, of: 'documents of 150 events', measure: webhook },
   history: { units: ['Random history page of 100'], n: 2000, of: 'events', measure: history },
-  past: { units: ['Repeated read of a state in the middle'], n: 100_000, of: 'events', measure: past },
+  past: {
+    units: ['Repeated read of a state in the middle', 'Live heap, in MB'],
+    n: 100_000,
+    of: 'events',
+    measure: past,
+  },
   hot: { units: ['Command to a hot entity'], n: 2000, of: 'events', measure: hot },
   late: { units: ['Write with one of ten old contexts'], n: 2000, of: 'missed events', measure: late },
   restart: { units: ['Restart'], n: 10_000, of: 'events', measure: restart },

@@ -62,6 +62,43 @@ async function query(trial, size) {
   );
 }
 
+/** Each shop has 100 orders a day, so more orders mean more days, and a query of one week has the same result. */
+async function sorted(trial, size) {
+  const columns = ['shop', 'status', 'day', 'total'].map((name) => `fields.${name}`);
+  const node = await trial.start({ indexes: { doc: { list: columns } } });
+  const order = (n) => ({
+    shop: n % 10,
+    status: ['open', 'paid', 'void'][n % 3],
+    day: Math.floor(n / 1000),
+    total: (n * 7919) % 100_003,
+  });
+  await write(node, 'doc', size, (n) => ({ id: `d${n}`, body: patch(order(n)) }));
+  await until('the index', () => get(node, 'entities/doc?index=list&count=true').catch(() => false));
+
+  const measure = (where, sort, matches) => {
+    const conditions = encodeURIComponent(JSON.stringify({ 'fields.status': ['open', 'paid'], ...where }));
+    const route = `entities/doc?index=list&states=true&limit=20&where=${conditions}&sort=fields.${sort}`;
+    const expected = range(20_000, order)
+      .filter((it) => it.status !== 'void' && matches(it))
+      .map((it) => it[sort])
+      .sort((a, b) => a - b)
+      .slice(0, 20);
+    return trial.repeated(500, async () =>
+      assert.deepEqual(
+        (await get(node, route)).entities.map((it) => it.state.fields[sort]),
+        expected,
+      ),
+    );
+  };
+  const week = { 'fields.day': { '>=': 7, '<': 14 } };
+  const isInWeek = (it) => it.day >= 7 && it.day < 14;
+  return [
+    await measure({ 'fields.shop': 3, ...week }, 'total', (it) => it.shop === 3 && isInWeek(it)),
+    await measure(week, 'total', isInWeek),
+    await measure({ 'fields.shop': 3 }, 'day', (it) => it.shop === 3),
+  ];
+}
+
 async function store(trial, size) {
   const node = await trial.start(SMALL_BUDGET);
   const increment = (n) => ({ key: `counter-${n}`, type: 'gcounter', op: 'increment' });
@@ -76,5 +113,11 @@ export const STATES = {
   'patch-whole': { units: ['Patch, `last-writer-wins`'], n: 500, of: 'fields', measure: wholePatches },
   cart: { units: ['Cart change'], n: 500, of: 'items', measure: cart },
   query: { units: ["User's first 20 query results"], n: 1000, of: 'readable documents', measure: query },
+  sorted: {
+    units: ["20 of a shop's week, by amount", "20 of all shops' week, by amount", '20 of two statuses, by date'],
+    n: 100_000,
+    of: 'documents',
+    measure: sorted,
+  },
   store: { units: ['Restart', 'Live heap, in MB'], n: 30_000, of: 'store counters', measure: store },
 };
