@@ -64,7 +64,7 @@ public record IndexCondition(String column, String operator, List<byte[]> values
         low = IndexKeys.after(value);
       }
       gaps.add(new Span(low, END));
-      return gaps;
+      return List.copyOf(gaps);
     }
     byte[] bound = sorted.getFirst();
     byte[] edge = operator.equals("<=") || operator.equals(">") ? IndexKeys.after(bound) : bound;

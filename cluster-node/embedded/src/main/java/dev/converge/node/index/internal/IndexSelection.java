@@ -215,7 +215,7 @@ public final class IndexSelection {
     List<String> better =
         IntStream.range(0, paths.size())
             .boxed()
-            .sorted(Comparator.comparing(it -> fixed.get(it) ? 0 : it == sortColumn ? 1 : 2))
+            .sorted(Comparator.comparingInt(it -> fixed.get(it) ? 0 : it == sortColumn ? 1 : 2))
             .map(paths::get)
             .toList();
     throw new IllegalArgumentException(
