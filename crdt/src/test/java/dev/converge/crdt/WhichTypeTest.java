@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each row of the table in docs/store.md: the outcome is what the types here do. */
+/** Each row of the table in crdt/README.md: the outcome is what the types here do. */
 class WhichTypeTest {
-  private static final Path PAGE = Path.of("../docs/store.md");
+  private static final Path PAGE = Path.of("README.md");
   private static final ReplicaId A = ReplicaId.of("a");
   private static final ReplicaId B = ReplicaId.of("b");
 

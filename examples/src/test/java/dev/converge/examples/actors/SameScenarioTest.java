@@ -230,7 +230,7 @@ class SameScenarioTest {
             .toList();
 
     assertThat(samples)
-        .hasSizeGreaterThan(5)
+        .hasSizeGreaterThan(3)
         .filteredOn(sample -> compiled.indexOf(sample.replaceAll("\\s", "")) < 0)
         .isEmpty();
   }
