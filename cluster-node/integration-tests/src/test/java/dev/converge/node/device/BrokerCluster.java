@@ -64,7 +64,7 @@ final class BrokerCluster implements AutoCloseable {
         folder.resolve("passwords"),
         Stream.of(GATEWAY, "ann", "bob", "van", "kim").map(user -> user + ":secret").toList());
     run("mosquitto_passwd -U passwords");
-    String manual = Files.readString(Path.of("../../docs/telemetry.md#mqtt"));
+    String manual = Files.readString(Path.of("../../docs/telemetry.md"));
     Files.writeString(
         folder.resolve("acl"), manual.split("```text\n# acl_file")[1].split("```")[0]);
     startNode(0);
