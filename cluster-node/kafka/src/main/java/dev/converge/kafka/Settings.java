@@ -143,7 +143,8 @@ final class Settings {
             1_000_000,
             Range.atLeast(1_000),
             Importance.LOW,
-            "The size of key and value above which the task fails and names the entity."
+            "The size of key and value above which a record omits the event, the state or both."
+                + " The task fails only if the record is too large even without them."
                 + " Keep it below the limits of the producer and the topic.");
   }
 
