@@ -1,6 +1,7 @@
 // The types of the package's main entry point.
 export type { FileBytes, FileRef } from './files-types.js';
 export * from './index.js';
+export type { LostWork } from './lost-work.js';
 export type * from './typed.js';
 export type {
   Cipher,
@@ -32,6 +33,7 @@ export type {
   SyncResult,
   TextState,
   Traffic,
+  Unsent,
   ValueState,
   View,
   Write,

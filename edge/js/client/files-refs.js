@@ -23,7 +23,7 @@ export const copyKeyOf = (entity, hash) => rowKeyOf(entity, `?${hash}`);
 export const markerOf = ({ $file, size }) => `$file:${$file}:${size}`;
 
 /** @param {Json} value */
-const isRef = (value) =>
+export const isRef = (value) =>
   typeof value?.$file === 'string' && HASH.test(value.$file) && Number.isSafeInteger(value.size) && value.size >= 0;
 
 /** @param {FileRef} ref */

@@ -9,7 +9,7 @@
 import { downloadOriginal } from './files-copies.js';
 import { FileLink } from './files-link.js';
 import { copyKeyOf, referencesOf, rowKeyOf } from './files-refs.js';
-import { lacksVerdict } from './queue.js';
+import { isFlagged, isSettled, lacksVerdict } from './queue.js';
 import { backoffOf } from './settings.js';
 
 /** Failures that need an operator are retried so many times more slowly. */
@@ -70,7 +70,7 @@ export class FileUploads {
       if (!this.#worker.isCurrent()) break;
       if (!attempts) continue;
       const writes = this.#writesOf(row);
-      if (writes.length) attempts.wasRefused = writes.every(({ status }) => status === 'refused');
+      if (writes.length) attempts.wasRefused = writes.every((write) => write.status === 'refused' || isFlagged(write));
       if (this.#tab.mirror.models.has(row.type) && this.#tab.mirror.view(row).erased !== undefined) {
         await this.#finish(key, row, attempts, { status: 'dropped', code: 'erased' });
       } else if (this.#maySend() && !this.#awaitsWrite(row)) {
@@ -104,17 +104,23 @@ export class FileUploads {
     return this.#tab.mirror.queue.of(row).filter(({ command }) => referencesOf(command).has(row.hash));
   }
 
-  /** Nodes accept a file only after its reference. A refused write keeps its file for a retry. @param {Unsent} row */
+  /** Nodes accept a file only after its reference. A refused or lost write keeps its file for its author. @param {Unsent} row */
   #awaitsWrite(row) {
     const writes = this.#writesOf(row);
-    return writes.length > 0 && writes.every((write) => lacksVerdict(write) || write.status === 'refused');
+    const isUnapplied = writes.length > 0 && writes.every((write) => lacksVerdict(write) || write.status === 'refused');
+    return isUnapplied || this.#isLost(row);
+  }
+
+  /** @param {Unsent} row */
+  #isLost(row) {
+    return this.#writesOf(row).some(isFlagged) && !this.#files.isReferenced(row);
   }
 
   /** Tells whether the device knows that nothing of its own references a file. @param {Unsent} row */
   #isOrphan(row) {
     if (this.#files.isReferenced(row) !== false) return false;
     const { isLoaded, code } = this.#tab.mirror.view(row);
-    return (isLoaded || code === 'not-allowed') && this.#writesOf(row).every(({ status }) => status === 'safe');
+    return (isLoaded || code === 'not-allowed') && this.#writesOf(row).every(isSettled);
   }
 
   /** @param {string} key @param {Unsent} row @param {Attempts} attempts */
@@ -136,7 +142,7 @@ export class FileUploads {
     }
     if (!this.#attempts.has(key)) return;
     attempts.sent = progress.offset;
-    if (progress.safe) return this.#finish(key, row, attempts, { status: 'safe' });
+    if (progress.safe && !this.#isLost(row)) return this.#finish(key, row, attempts, { status: 'safe' });
     if (progress.complete) this.#report(row, attempts, { status: 'sent' });
     this.#postpone(attempts);
   }

@@ -152,6 +152,7 @@ const FRAMES = {
     room: maybeNumber,
     digest: optional(list(number)),
     holds: filters,
+    check: optional(any),
   }),
   presence: shape({ ...entity, state: presence }),
   welcome: shape({
@@ -170,6 +171,7 @@ const FRAMES = {
   mark: shape({ history: text, now: maybeNumber }),
   reset: shape({ history: text, kept: maybeText, removed: flag }),
   verdicts: shape({ batch: maybeNumber, run: text, items: list(verdict), safe: names }),
+  lost: shape({ items: list(shape({ n: writeName, code: maybeText, why: maybeText })) }),
   changes: shape({
     ask: number,
     items: list(state),

@@ -3,7 +3,7 @@
 /** @import { Access, Confirmed, Filter, Frame, JsonObject, Named, Session } from './types.js' */
 import { isEqual } from './json.js';
 import { hasPrefixOf, isProvisional, UNLOADED } from './ledger.js';
-import { keyOf } from './queue.js';
+import { isLeftOver, keyOf } from './queue.js';
 import { covers } from './tokens.js';
 
 /** The most ids in `got.holds`. */
@@ -23,7 +23,7 @@ export function hash(text) {
 
 /** Deletes a state, and the completed writes, which hold its contents too. @param {Ledger} ledger @param {Named} entity @param {boolean} [isBehind] */
 function remove(ledger, entity, isBehind) {
-  for (const write of ledger.queue.of(entity)) if (write.status === 'safe' && write.isIn) ledger.purge(write);
+  for (const write of ledger.queue.of(entity)) if (isLeftOver(write) && !ledger.losses?.isOffered) ledger.purge(write);
   ledger.confirm(entity, { ...GONE, isBehind });
 }
 

@@ -23,7 +23,7 @@ export function helloOf({ ledger, now, self }) {
     device,
     run,
     client,
-    can,
+    can: can?.includes('lost') && ledger.queue.lastSeq ? [...can, 'kept'] : can,
     types: Object.fromEntries([...models].map(([name, model]) => [name, model.version ?? 1])),
     want: ledger.tellWanted(),
     now: now.wall,

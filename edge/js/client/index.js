@@ -1,4 +1,4 @@
-/** @import { Events, Filter, Json, JsonObject, Options, Query, Row, SetAside, Status, SyncResult, Write } from './types.js' */
+/** @import { Events, Filter, Json, JsonObject, Options, Query, Row, SetAside, SyncResult, Write } from './types.js' */
 /** @import { FileUpload } from './types.js' */
 /** @import { Batch, DocumentsOf, Opened, Schemas } from './typed.js' */
 import { writeBatch } from './batch.js';
@@ -39,7 +39,7 @@ const decisiveOf = (parts) =>
 export class EdgeClient {
   #tab;
   #snapshots = new Snapshots();
-  /** @type {Status & { setAside: SetAside[], isLeader: boolean, lastSync: number } | undefined} */
+  /** @type {Events['status'] & { setAside: SetAside[], isLeader: boolean, lastSync: number } | undefined} */
   #status;
 
   /**
@@ -268,8 +268,8 @@ export class EdgeClient {
 
   /** The sync status. Returns the same object instance until the status changes. */
   get status() {
-    const { status, leader, mirror } = this.#tab;
-    const now = { setAside: [], ...status, isLeader: !!leader, lastSync: mirror.progress.lastSync };
+    const { status, unsent, leader, mirror } = this.#tab;
+    const now = { setAside: [], ...status, unsent, isLeader: !!leader, lastSync: mirror.progress.lastSync };
     if (!this.#status || !isEqual(now, this.#status)) this.#status = now;
     return this.#status;
   }
@@ -286,6 +286,14 @@ export class EdgeClient {
   /** Returns the stored writes of all tabs, oldest first. @returns {Readonly<Write>[]} */
   queue() {
     return this.#snapshots.stable('', this.#tab.mirror.queue.all());
+  }
+
+  /**
+   * Returns the value of a failed write's entity as its author last saw it, even if the user may no longer read it.
+   * @param {Write} write @returns {Json | undefined}
+   */
+  draft(write) {
+    return this.#tab.mirror.queue.of(write, write.seq).find(({ draft }) => draft)?.draft?.[write.type];
   }
 
   /**
@@ -313,7 +321,7 @@ export class EdgeClient {
 
   /**
    * Retries a failed write or batch. If it was held with a creation that the application has since made anew, a copy is queued
-   * behind that one instead.
+   * behind that one instead. A lost write is likewise replaced by a copy, which is based on the present state.
    * @param {Write} write
    */
   async retry({ seq }) {
@@ -332,12 +340,13 @@ export class EdgeClient {
             (it) => it.seq > seq && isOnTop(it) && !!it.creation && it.creation !== held.creation,
           ),
       );
-    if (isReplaced) await writer.writeAll(parts.map((entity) => ({ entity, command: commandOf(entity) })));
-    await this.#call('settle', seq, !isReplaced);
+    const copied = parts.filter((it) => isReplaced || it.isLost);
+    if (copied[0]) await writer.writeAll(copied.map((entity) => ({ entity, command: commandOf(entity) })));
+    await this.#call('settle', seq, !copied[0]);
   }
 
   /**
-   * Removes a write or batch from the queue if it has failed or if the nodes do not support its schema version.
+   * Removes a write or batch from the queue if it has failed or was lost, or if the nodes do not support its schema version.
    * Rejects with `waiting` for any other write without a verdict.
    * @param {Write} write
    */
@@ -401,8 +410,7 @@ export class EdgeClient {
   async uploads() {
     this.#tab.closed.signal.throwIfAborted();
     await Promise.allSettled([this.#tab.writer.saved]);
-    const rows = await this.#tab.store.files?.('').catch((error) => Promise.reject(storageFailure(error)));
-    return (rows ?? []).flatMap(([, { type, id, hash, isUnsent }]) => (isUnsent ? { type, id, hash } : []));
+    return this.#tab.uploads().catch((error) => Promise.reject(storageFailure(error)));
   }
 
   /**
@@ -415,7 +423,7 @@ export class EdgeClient {
 
   /**
    * Deletes the database, and closes and empties the clients in all tabs. While a write has not reached the status
-   * `safe`, or a file is unsent, rejects with `unsent` and deletes nothing. `discardUnsent` gives those up, and returns
+   * `safe`, or is lost, or a file is unsent, rejects with `unsent` and deletes nothing. `discardUnsent` gives those up, and returns
    * the writes, and one with the command `~file` for each unsent file whose reference was safe.
    * @param {{ discardUnsent?: boolean }} options @returns {Promise<Write[]>}
    */

@@ -6,6 +6,8 @@ import { Machine } from './machine.js';
 import { keyOf, workingCopy } from './queue.js';
 import { Reports } from './reports.js';
 
+const MODULE_TIME = 3000;
+
 export const moment = () => ({ wall: Date.now(), steady: Math.round(performance.now()), chance: Math.random() });
 
 /** @param {Frame} it a frame or one of its items @returns {boolean} */
@@ -28,6 +30,8 @@ export class Leader {
   #members = new Map();
   /** @type {Map<string, Named>} the entities of all tabs' watchers */
   #watchers = new Map();
+  /** @type {Promise<unknown> | undefined} */
+  #losses;
   #tab;
   #term;
   #machine;
@@ -162,8 +166,10 @@ export class Leader {
     for (let write = queue.get(this.#seq + 1); write; write = queue.get(++this.#seq + 1))
       machine.add(workingCopy(write));
     input?.(machine);
+    if (machine.ledger.losses) await machine.ledger.losses.prepare();
     const change = machine.ledger.takeChange();
     if (change) await this.#tab.commit(change, this.#term);
+    if (change?.files) this.#tab.announce('files', undefined);
     const removed = machine.ledger.removed.splice(0);
     if (removed.length) this.#tab.announce('removed', removed);
     // Before the effects, so that the status is current when `sync` resolves.
@@ -242,6 +248,17 @@ export class Leader {
     this.#machine.recovery ??= await import('./recovery.js').catch(() => undefined);
   }
 
+  /** The sync waits only briefly, because the application's server may be unreachable although a gateway is not. */
+  #loadLosses() {
+    this.#losses ??= new Promise((done) => {
+      const timer = setTimeout(done, MODULE_TIME);
+      import('./losses.js')
+        .then(({ Losses }) => (this.#machine.ledger.losses = new Losses(this.#machine, this.#tab)), Boolean)
+        .then(() => done(clearTimeout(timer)));
+    });
+    return this.#losses;
+  }
+
   /** @param {number} link @param {number} gateway */
   #open(link, gateway) {
     const { options } = this.#tab;
@@ -256,6 +273,7 @@ export class Leader {
           machine.opened();
         }),
       received: async (frames) => {
+        if (this.#machine.ledger.queue.lastSeq) await this.#loadLosses();
         if (frames.some(({ frame }) => frame === 'reset')) await this.#loadRecovery();
         const { token } = options;
         const renewal =

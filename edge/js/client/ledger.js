@@ -1,7 +1,7 @@
 /** @import { Change, Confirmed, Contents, Filter, Named, Progress, Write } from './types.js' */
 import { compare, isEqual } from './json.js';
 import { matches } from './query.js';
-import { hasFailed, isEmptied, keyOf, needsState, Queue, workingCopy } from './queue.js';
+import { hasFailed, isEmptied, isSettled, keyOf, needsState, Queue, workingCopy } from './queue.js';
 import { NOTHING } from './tokens.js';
 
 export const MAX_IDS = 10_000;
@@ -17,7 +17,13 @@ export const UNLOADED = {
 };
 
 /** What is left of a failed write to an erased entity. */
-const ERASED = { command: { command: '~erased' }, rule: 'erased', errors: undefined, refusalCode: undefined };
+const ERASED = {
+  command: { command: '~erased' },
+  rule: 'erased',
+  errors: undefined,
+  refusalCode: undefined,
+  draft: undefined,
+};
 
 /** @param {Confirmed | undefined} known */
 export const isDenied = (known) => known?.problem?.code === 'not-allowed';
@@ -50,12 +56,14 @@ export class Ledger {
   types = new Map();
   /** @type {Map<string, Confirmed>} */
   states = new Map();
+  /** @type {Change} */
+  change = {};
+  /** @type {import('./losses.js').Losses | undefined} set by the shell */
+  losses;
   /** @type {Map<string, number>} the number of watchers in all tabs, by key */
   #watchers = new Map();
   /** @type {Set<string>} */
   #touched = new Set();
-  /** @type {Change} */
-  #change = {};
   #keepUsed;
 
   /** @param {Contents} contents */
@@ -75,8 +83,8 @@ export class Ledger {
   takeChange() {
     for (const key of this.#touched) this.#release(this.states.get(key));
     this.#touched.clear();
-    const change = this.#change;
-    this.#change = {};
+    const change = this.change;
+    this.change = {};
     return Object.keys(change).length ? change : undefined;
   }
 
@@ -84,7 +92,7 @@ export class Ledger {
   update(write, fields) {
     if (!fields) this.queue.remove(write);
     this.#touched.add(keyOf(write));
-    this.#change.writes = (this.#change.writes ?? new Map()).set(
+    this.change.writes = (this.change.writes ?? new Map()).set(
       write.seq,
       fields && { ...Object.assign(write, fields) },
     );
@@ -111,12 +119,12 @@ export class Ledger {
     const state = fields && { type, id, seen: NOTHING, time: 0, ...known, ...fields };
     if (known?.time && state && isWithheld(state)) this.removed.push({ type, id });
     if (known?.time && (!state?.time || state.erased !== undefined)) {
-      this.#change.purged ??= [];
-      this.#change.purged.push(key);
+      this.change.purged ??= [];
+      this.change.purged.push(key);
     }
     this.#put(key, type, state);
     this.#touched.add(key);
-    this.#change.states = (this.#change.states ?? new Map()).set(key, state);
+    this.change.states = (this.change.states ?? new Map()).set(key, state);
   }
 
   /** @param {string} key @param {string} type @param {Confirmed | null} state */
@@ -131,7 +139,7 @@ export class Ledger {
   /** @param {Partial<Progress>} fields */
   advance(fields) {
     const progress = { ...this.progress, ...fields };
-    if (!isEqual(progress, this.progress)) this.progress = this.#change.progress = progress;
+    if (!isEqual(progress, this.progress)) this.progress = this.change.progress = progress;
   }
 
   /** @param {Named} entity */
@@ -215,7 +223,7 @@ export class Ledger {
     if (!known || isPinned(known) || !(known.use || isWithheld(known)) || this.isInUse(known)) return;
     if (known.isGone && known.isBehind) return;
     // Its writes go first: they hold its contents too.
-    if (isWithheld(known) && this.queue.of(known).some((write) => write.status === 'safe')) return;
+    if (isWithheld(known) && this.queue.find(known, (write) => isSettled(write) && !isEmptied(write))) return;
     const filters = this.filtersOf(known);
     // A state of a lazy type is only in the database.
     const stays = filters.length

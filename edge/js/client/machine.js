@@ -8,7 +8,7 @@ import { byType, isProvisional, Ledger, MAX_IDS } from './ledger.js';
 import { awaitedBy, mayMerge, resendPermissions } from './order.js';
 import { Pages } from './pages.js';
 import { FIRST_PIECE, takeHave } from './parts.js';
-import { hasFailed, isOutdated, keyOf, lacksVerdict, runOf, UNSENT } from './queue.js';
+import { hasFailed, isOutdated, isSettled, keyOf, lacksVerdict, needsAttention, runOf, UNSENT } from './queue.js';
 import { ageOf, forgetSynced } from './retention.js';
 import { backoffOf } from './settings.js';
 import { BATCH_TIME, expire, sendNext } from './upload.js';
@@ -162,16 +162,19 @@ export class Machine {
   settle(seq, isRetry) {
     const { ledger, session } = this;
     const given = ledger.queue.get(seq);
-    if (!given || session?.flying.has(given) || !(hasFailed(given) || (given.rule === 'schema' && !isRetry))) return;
+    if (!given || session?.flying.has(given)) return;
     const parts = ledger.queue.partsOf(given);
+    if (!hasFailed(given) && (isRetry || !(given.rule === 'schema' || parts.some(needsAttention)))) return;
     const needsContext = parts.some(isOutdated);
     for (const write of parts) {
-      for (const other of isRetry ? [] : ledger.queue.open()) awaitedBy(this, other, write);
+      for (const other of isRetry || write.isIn ? [] : ledger.queue.open()) awaitedBy(this, other, write);
       const { seen } = (needsContext && ledger.states.get(keyOf(write))) || write;
       const name = isRetry && write.status === 'refused' ? this.self.nextName() : write.name;
       ledger.renameCreation(write, name);
       ledger.update(write, isRetry ? { ...UNSENT, seen, name } : null);
+      const heir = write.draft && ledger.queue.findLast(write, (it) => it.seq < write.seq && !isSettled(it));
       if (isRetry) ledger.need(write);
+      else if (heir) ledger.update(heir, { draft: heir.draft ?? write.draft });
       this.postponed.delete(write);
       session?.verified.delete(write);
       if (session) session.backlog = undefined;
@@ -307,6 +310,7 @@ export class Machine {
       }
       if (kind === 'welcome' && this.phase === 'handshake') this.#welcome(frame);
       if (kind === 'mark') ledger.advance({ history: frame.history });
+      if (kind === 'lost' && !ledger.losses) ledger.advance({ hasMissedLosses: true });
       if (!session) continue;
       if (kind === 'mark' && frame.now) session.lead = frame.now - now.steady;
       if (kind === 'changes') this.#changes(session, frame, isNews);
@@ -324,6 +328,7 @@ export class Machine {
       }
     }
     if (this.session) Object.assign(this.session, { heardAt: now.steady, probedAt: 0 });
+    ledger.losses?.receive(frames);
     this.#proceed();
   }
 
@@ -491,7 +496,8 @@ export class Machine {
     const behind = [...byType(ids), ...ledger.unlisted()];
     const from = ledger.progress.checkpoint;
     const holds = byType(session.suspects.slice(0, MAX_HOLDS));
-    if (this.#isQuick && session.poll && !behind.length && !holds.length && !session.conflicts.length)
+    const check = ledger.losses?.checks.next(session);
+    if (this.#isQuick && session.poll && !behind.length && !holds.length && !check?.length && !session.conflicts.length)
       return this.#finish(session);
     this.#isQuick = false;
     const isDue = from && !isGoverned(session) && now.steady >= this.#digestAt;
@@ -500,7 +506,7 @@ export class Machine {
     if (digest) this.#digestAt = now.steady + DIGEST_INTERVAL;
     const naming = ids.length < lacking.length ? ids : [];
     Object.assign(session, { asked: ++this.counter, askedAt: now.steady, naming });
-    this.request({ frame: 'got', ask: session.asked, from, behind, room: this.pages.size, digest, holds });
+    this.request({ frame: 'got', ask: session.asked, from, behind, room: this.pages.size, digest, holds, check });
   }
 
   /** @param {Session} session */

@@ -102,5 +102,10 @@ export function awaitedBy(machine, write, dropped) {
 export function mayMerge({ ledger: { progress, queue }, self }, first, second) {
   const mayHaveRules = progress.access || (self.hasToken && !progress.lastSync);
   for (let seq = first.seq + 1; seq < second.seq; seq++) if (mayHaveRules || queue.get(seq)?.needs) return false;
-  return first.basis === second.basis && first.priority === second.priority && isEqual(first.needs, second.needs);
+  return (
+    !first.draft &&
+    first.basis === second.basis &&
+    first.priority === second.priority &&
+    isEqual(first.needs, second.needs)
+  );
 }

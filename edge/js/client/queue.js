@@ -24,10 +24,18 @@ export const runOf = ({ name }) => name.slice(0, name.indexOf('.'));
 export const numberOf = ({ name }) => +name.slice(name.indexOf('.') + 1);
 /** Returns the application's command, which a part of a batch wraps. @param {Write} write @returns {Command} */
 export const commandOf = ({ batch, command }) => (batch ? command.c : command);
-/** Tells whether a part only keeps its batch complete. @param {Write} write */
-export const isEmptied = (write) => write.batch && !commandOf(write)?.command;
+/** Tells whether a write only keeps its batch complete, or its name for a report. @param {Write} write */
+export const isEmptied = (write) => !commandOf(write)?.command;
 /** @param {Write} write */
 export const hasFailed = ({ status }) => status === 'refused' || status === 'asked';
+/** Tells whether only the application can end a write. @param {Write} write */
+export const needsAttention = (write) => hasFailed(write) || !!write.isLost;
+/** Tells whether a gateway has reported that an accepted write has no effect. @param {Write} write */
+export const isFlagged = (write) => !!write.place && !!write.refusalCode;
+/** Tells whether nobody needs the contents of a write once its entity is hidden. @param {Write} write */
+export const isLeftOver = (write) => isSettled(write) && !!write.isIn && !isEmptied(write);
+/** Tells whether a majority has a write, and it has its effect. @param {Write} write */
+export const isSettled = (write) => write.status === 'safe' && !write.refusalCode;
 /** @param {Write} write */
 export const lacksVerdict = ({ status }) => status === 'pending' || status === 'sending';
 /** Tells whether a write has no verdict because other nodes have not responded. @param {Write} write */
@@ -127,6 +135,10 @@ export class Queue {
   earliestTry = Infinity;
   /** @type {Map<string, number>} the sequence numbers of the writes that wait to be reported safe, by name */
   #applied = new Map();
+  /** @type {Set<number>} the writes that are not settled */
+  unsent = new Set();
+  /** @type {Set<number>} those of them that need attention */
+  failed = new Set();
 
   /** @param {Write} write */
   put(write) {
@@ -143,6 +155,8 @@ export class Queue {
   changed({ seq, name }) {
     const write = this.get(seq);
     write?.status === 'applied' ? this.#applied.set(name, seq) : this.#applied.delete(name);
+    write && !isSettled(write) ? this.unsent.add(seq) : this.unsent.delete(seq);
+    write && needsAttention(write) ? this.failed.add(seq) : this.failed.delete(seq);
     if (!write || isDone(write)) return void this.#open.delete(seq);
     this.#isOpenSorted &&= seq >= this.lastSeq || this.#open.has(seq);
     if (seq <= this.lastSeq && this.#open.get(seq) !== write) this.reopened++;

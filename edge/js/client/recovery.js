@@ -6,7 +6,7 @@
 import { hash } from './groups.js';
 import { namedBy } from './handshake.js';
 import { PROVISIONAL_TIME, UNLOADED } from './ledger.js';
-import { keyOf } from './queue.js';
+import { isEmptied, keyOf } from './queue.js';
 import { covers, positions } from './tokens.js';
 
 const STATES_PER_PART = 256;
@@ -18,6 +18,8 @@ export function takeReset(machine, { history, kept, removed }) {
   // A part of a batch that had no effect has no place, but is lost with the others.
   const lost = new Set(writes.flatMap((it) => (it.place && !covers(kept, it.place) ? ledger.queue.partsOf(it) : [])));
   for (const write of writes) ledger.update(write, { seen: meet(write.seen, kept) });
+  // Nothing is left to send of a write to an entity that the user may no longer read.
+  for (const write of lost) if (!write.batch && isEmptied(write) && lost.delete(write)) ledger.update(write, null);
   for (const write of lost) {
     ledger.update(write, {
       status: 'sending',
@@ -26,6 +28,8 @@ export function takeReset(machine, { history, kept, removed }) {
       conflict: undefined,
       rule: undefined,
       why: undefined,
+      refusalCode: undefined,
+      isLost: undefined,
     });
   }
   for (const write of lost) {

@@ -46,7 +46,7 @@ export function piecesOf(state) {
   return pieces;
 }
 
-/** @param {'text' | 'elements'} field @returns {Required<Omit<Model, 'version' | 'admit' | 'commit'>>} */
+/** @param {'text' | 'elements'} field @returns {Required<Omit<Model, 'version' | 'admit' | 'commit' | 'include'>>} */
 export const sequenceModel = (field) => ({
   empty: { ...packed(field, []), runs: {} },
   predict(state, { command, runs, deletions = {} }) {

@@ -1,5 +1,6 @@
 /** @import { Change, Confirmed, Contents, Head, Json, OnClose, Options, Storage, Write } from './types.js' */
 import { demand } from './errors.js';
+import { isSettled } from './queue.js';
 
 const STORES = ['sync_metadata', 'sync_queue', 'local_data'];
 
@@ -20,7 +21,7 @@ export function claimed(head, device, owner) {
 
 /** Refuses to wipe writes that only this device may have, and returns them. @param {Write[]} writes @param {boolean} force */
 export function unsentOf(writes, force) {
-  const unsent = writes.filter(({ status }) => status !== 'safe');
+  const unsent = writes.filter((write) => !isSettled(write));
   demand(
     force || !unsent.length,
     `${unsent.length} writes are unsent; sync first, or pass discardUnsent`,

@@ -1,8 +1,8 @@
-/** @import { Change, Channel, CodedError, Identity, Json, Named, Options, Status, Storage, TabEvents, TabMessage } from './types.js' */
+/** @import { Change, Channel, CodedError, FileUpload, Identity, Json, Named, Options, Status, Storage, TabEvents, TabMessage, Unsent } from './types.js' */
 import { Election } from './election.js';
 import { failure, storageFailure } from './errors.js';
 import { Emitter, once } from './events.js';
-import { stringify } from './json.js';
+import { isEqual, stringify } from './json.js';
 import { Leader } from './leader.js';
 import { Mirror } from './mirror.js';
 import { modelsOf } from './models.js';
@@ -31,6 +31,10 @@ export class Tab extends Emitter {
   leader;
   closed = newAborter();
   writer = new Writer(this);
+  /** @type {Unsent} */
+  unsent = { writes: 0, files: 0, failed: 0, total: 0 };
+  /** @type {FileUpload[]} */
+  #uploads = [];
   /** The terms in a row that a failure of the database has ended. */
   failures = 0;
   /** @type {Map<string, [Named, Json]>} this tab's presence by member, to tell a new leader */
@@ -68,7 +72,7 @@ export class Tab extends Emitter {
       device: '',
       run,
       client: options.client ?? 'converge-edge-js',
-      can: ['batches', 'delta', 'groups', 'gzip', 'held', 'history', 'patch', 'problems', 'push'],
+      can: ['batches', 'delta', 'groups', 'gzip', 'held', 'history', 'lost', 'patch', 'problems', 'push'],
       models: modelsOf(options),
       keepUsed: options.keepUsed,
       nextName: () => `${run}.${++number}`,
@@ -109,6 +113,10 @@ export class Tab extends Emitter {
     const stopWaking = this.platform.onWake?.(() => this.leader?.step((it) => it.isAtRest || it.connect()));
     if (stopWaking) this.closed.signal.addEventListener('abort', () => stopWaking());
     this.on('files', () => this.leader && this.files().then((it) => it.lead(), Boolean));
+    const recount = () => this.uploads().catch(Boolean);
+    this.on('files', recount);
+    this.on('file', ({ status }) => /safe|dropped/.test(status) && recount());
+    await recount();
     // A browser remembers a failed import, so the module has to load before the device goes offline.
     if (this.options.files) await this.files().catch(() => {});
     this.#election.stand();
@@ -122,6 +130,30 @@ export class Tab extends Emitter {
     this.mirror.reset(contents);
     this.leader?.step();
     return contents.head;
+  }
+
+  /** Reads the unsent files, and counts them in the status. */
+  async uploads() {
+    const rows = (await this.store.files?.('')) ?? [];
+    this.#uploads = rows.flatMap(([, { type, id, hash, isUnsent }]) => (isUnsent ? { type, id, hash } : []));
+    this.#count();
+    return [...this.#uploads];
+  }
+
+  #count() {
+    const { queue } = this.mirror;
+    const failed = queue.failed.size;
+    const writes = queue.unsent.size + this.mirror.unsaved().length - failed;
+    const named = this.#uploads[0] ? stringify([...queue.failed].map((seq) => queue.get(seq)?.command)) : '';
+    const files = this.#uploads.filter(({ hash }) => !named.includes(hash)).length;
+    const unsent = { writes, files, failed, total: writes + files + failed };
+    if (isEqual(unsent, this.unsent)) return;
+    this.unsent = unsent;
+    this.#emitStatus();
+  }
+
+  #emitStatus() {
+    this.emit('status', { ...this.status, unsent: this.unsent });
   }
 
   files() {
@@ -288,8 +320,8 @@ export class Tab extends Emitter {
       if (message.name === 'status') {
         this.status = message.detail;
         this.#considerTakeover();
-      }
-      this.emit(message.name, message.detail);
+        this.#emitStatus();
+      } else this.emit(message.name, message.detail);
     }
   }
 
@@ -308,6 +340,7 @@ export class Tab extends Emitter {
   emitChanges() {
     const types = this.#changed;
     this.#changed = new Set();
+    this.#count();
     if (types.delete('')) this.emit('groups', undefined);
     if (types.size) this.emit('change', types);
   }
@@ -328,6 +361,7 @@ export class Tab extends Emitter {
     // No read or broadcast that is still in flight has a later revision, so none brings data back.
     const head = { device: '', revision: Infinity, seq: Infinity, progress: { areas: [], lastSync: 0 } };
     this.mirror.reset({ head, writes: [], states: [] });
+    this.#uploads = [];
     this.close(reason, { isSignedOut: true });
     this.emit('peers', { peers: [] });
   }
@@ -341,6 +375,6 @@ export class Tab extends Emitter {
     this.#channel?.close();
     this.store.close();
     this.#rejectCalls(this.closed.signal.reason);
-    this.emit('status', this.status);
+    this.#emitStatus();
   }
 }

@@ -86,6 +86,8 @@ export interface Model {
   admit?(state: Json, command: Command, context: { device: string }): void;
   /** Internal to the type `escrow`: stores the writes of a tab. */
   commit?(tab: Json, change: Change): Promise<void>;
+  /** Internal to the type `ydoc`, which predicts nothing: applies a command to a draft. */
+  include?(state: Json, command: Command): Json;
   /** Merges two unsent commands. Implement this only for idempotent commands. */
   coalesce?(first: Command, second: Command): Command | undefined;
   /** Splits a command that exceeds the nodes' size limit into smaller commands with the same effect. */
@@ -112,7 +114,10 @@ export interface Settings {
   /** The maximum total length of the commands in a message, in characters. */
   batchSize: number;
   maxTries: number;
-  /** How long completed writes are retained in the queue. */
+  /**
+   * How long completed writes stay in the queue, for a restore and for reports of their loss. By default all stay for an
+   * hour, and the last 5,000 for 30 days.
+   */
   keepSynced: number;
 }
 
@@ -316,8 +321,15 @@ export interface Write extends Named {
   place?: string;
   /** The rule by which the write is waiting, was refused, or was overridden by a concurrent write. */
   rule?: string;
-  /** The code with which the entity type has refused the write, such as `sold-out`, if it has named one. */
+  /**
+   * The code with which the entity type has refused the write, such as `sold-out`, or `deleted` if a deletion has caused
+   * the refusal. For a lost write: `deleted`, `overwritten`, `discarded` or `set-aside`.
+   */
   refusalCode?: string;
+  /** True if the write was accepted and is `safe`, but a concurrent write has undone it. It stays until `drop` or `retry`. */
+  isLost?: boolean;
+  /** What `client.draft` and `lostWork` return: values by type, for this write and the earlier ones to its entity. */
+  draft?: JsonObject;
   why?: string;
   /** With the rule `invalid`, where the document violates its schema. A path is a JSON Pointer within `fields`. */
   errors?: { path: string; message: string }[];
@@ -391,6 +403,8 @@ export interface Progress {
   largestFile?: number;
   /** True while the entities of a group that the user has gained are being listed. */
   isGrowing?: boolean;
+  /** True if a report of lost writes came while the module for them was missing. */
+  hasMissedLosses?: boolean;
   access?: Access;
 }
 
@@ -595,6 +609,18 @@ export interface SetAside {
   error: string;
 }
 
+/** What is only on this device, or not yet on a majority of the nodes. */
+export interface Unsent {
+  /** The writes that are on their way. */
+  writes: number;
+  /** The attachments that are on their way. One that a failed write names counts with that write. */
+  files: number;
+  /** The refused, asked and lost writes, which wait for the application. */
+  failed: number;
+  /** The sum of these. */
+  total: number;
+}
+
 export interface Status {
   phase: Phase;
   /** The cause of the last failure. Cleared when a gateway responds again. */
@@ -637,13 +663,13 @@ export interface Peer {
 }
 
 export interface Events {
-  status: Status;
+  status: Status & { unsent: Unsent };
   /** The types whose entities or writes have changed. */
   change: Set<string>;
   /** The user's groups have changed; `client.groups` has the new ones. */
   groups: undefined;
   conflict: Write;
-  /** A write whose status has changed to `refused` or `asked`. */
+  /** A write whose status has changed to `refused` or `asked`, or that has been lost. */
   refused: Write;
   /** The entities whose states were deleted from the device because the user may no longer read them. */
   removed: Named[];
@@ -655,7 +681,9 @@ export interface Events {
   peers: { room?: string; peers: Peer[]; code?: Code };
 }
 
-export interface TabEvents extends Events {
+export interface TabEvents extends Omit<Events, 'status'> {
+  /** Each tab adds its own `unsent`. */
+  status: Status & { unsent?: Unsent };
   /** This tab has written to an entity. */
   staged: Named;
   /** There are files for the leader to transfer. */

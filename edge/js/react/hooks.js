@@ -1,8 +1,10 @@
 /** @import { Entity } from '../client/entities.js' */
 /** @import { EdgeClient } from '../client/index.js' */
+/** @import { LostWork } from '../client/lost-work.js' */
 /** @import { Json, Query, Row, Write } from '../client/types.js' */
 /** @import { ClaimsResult, DocumentOf, Presence, QueryOf, QueryOfClaims, QueryResult, TypeName } from './types.js' */
 import { useEffect, useMemo, useRef, useState } from 'react';
+import { lostWork } from '../client/lost-work.js';
 import { useEdgeClient } from './provider.js';
 import { querySource } from './query-source.js';
 import { lingering, useSource } from './source.js';
@@ -86,6 +88,17 @@ export const useStatus = () => useClientValue(statusOf);
 
 /** Returns the stored writes of all tabs, oldest first. @returns {readonly Readonly<Write>[]} */
 export const useQueue = () => useClientValue(queueOf);
+
+/**
+ * Returns the work that nodes have refused or that a concurrent write has undone, with its drafts and attachments. It
+ * stays, also across restarts, until the application retries or dismisses it.
+ * @returns {readonly LostWork[]}
+ */
+export function useLostWork() {
+  const client = useEdgeClient();
+  const queue = useQueue();
+  return useMemo(() => lostWork(client), [client, queue]);
+}
 
 /**
  * Returns the user's groups as of the last sync, so that a component can disable what the access rules would refuse.

@@ -17,7 +17,7 @@ import { Session } from './hub-session.js';
 import { HubStore } from './hub-store.js';
 import { commitMessage, encode, MAX_MESSAGE } from './protocol.js';
 
-const SHARED_EVENTS = /** @type {const} */ (['status', 'refused', 'removed', 'peers']);
+const SHARED_EVENTS = /** @type {const} */ (['refused', 'removed', 'peers']);
 
 /** The clients that serve terminals. Deduplication relies on one list of sessions for each. */
 const serving = new WeakSet();
@@ -63,7 +63,13 @@ export function serveTerminals(client, { server, authenticate, heartbeat = 5000,
   const timer = setInterval(() => {
     for (const session of site.sessions) session.beat();
   }, heartbeat);
+  let { status } = tab;
   const stops = [
+    // Terminals count the unsent writes themselves.
+    tab.on('status', () => {
+      if (status !== tab.status) broadcast({ kind: 'event', name: 'status', detail: tab.status });
+      status = tab.status;
+    }),
     tab.on('commit', (commit) => broadcast(commitMessage(commit))),
     ...SHARED_EVENTS.map((name) => tab.on(name, (detail) => broadcast({ kind: 'event', name, detail }))),
   ];

@@ -5,6 +5,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { after, test } from 'node:test';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
@@ -98,4 +99,26 @@ test("the client's types have every property of 0.7.0, and accept its options", 
   writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: ['check.mts'] }));
   const { status, stdout } = spawnSync(join(ROOT, 'node_modules/.bin/tsc'), ['-p', folder], { encoding: 'utf8' });
   assert.equal(status, 0, stdout);
+});
+
+test('a database with a lost write opens in this client and in that of 0.7.0, which takes it for a safe one', async () => {
+  const counts = [];
+  for (const root of [CURRENT, join(folder, 'package')]) {
+    /** @param {string} path */
+    const load = (path) => import(pathToFileURL(join(root, path)).href);
+    const [{ EdgeClient }, { SqliteStore }] = [await load('client/index.js'), await load('sqlite/index.js')];
+    const database = new DatabaseSync(':memory:');
+    for (const name of ['format-1', 'lost-writes'])
+      database.exec(readFileSync(new URL(`sqlite-${name}.sql`, import.meta.url), 'utf8'));
+    const options = { gateways: ['http://unused.invalid'], documents: ['job'], paused: true };
+    const client = await EdgeClient.open({ ...options, store: new SqliteStore(database) });
+    const [, , lost, hidden] = client.queue();
+    assert.deepEqual([lost.status, hidden.status, client.count({ type: 'job' })], ['safe', 'safe', 1]);
+    counts.push([client.status.unsent?.failed, client.draft?.(lost).fields.title]);
+    await client.close();
+  }
+  assert.deepEqual(counts, [
+    [1, 'Pump'],
+    [undefined, undefined],
+  ]);
 });

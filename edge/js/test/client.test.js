@@ -73,8 +73,11 @@ test('status, queries and the queue are the same objects until they change', asy
   await client.document('job', 'a').patch({ n: 2 });
   assert.deepEqual(
     look().map((it, index) => it === before[index]),
-    [true, false, false],
+    [false, false, false],
   );
+  const { status } = client;
+  await client.want({ type: 'job' });
+  assert.equal(client.status, status);
 });
 
 test('watchers learn of an own write before the call returns', async () => {

@@ -1,13 +1,14 @@
 // One gateway in this process for the built-in types, with presence. It decides commands with the client's models.
 /** @import { TestContext } from 'node:test' */
-/** @import { Command, Filter, Frame, Json, JsonObject, Options } from '../client/types.js' */
+/** @import { Command, Filter, Frame, Json, JsonObject, Options, Write } from '../client/types.js' */
 /** @typedef {{ hello: Frame, rooms: Map<string, Frame>, news: Map<string, Frame> }} Session */
 
 import { EdgeClient } from '../client/index.js';
 import { MemoryStore } from '../client/memory.js';
 import { modelsOf } from '../client/models.js';
+import { ydoc } from '../yjs/chunks.js';
 
-const MODELS = modelsOf({ documents: ['job'] });
+const MODELS = modelsOf({ documents: ['job'], types: { ydoc } });
 
 /** @param {number} number @returns {number[]} */
 const varint = (number) => (number < 128 ? [number] : [128 + (number % 128), ...varint(number >> 7)]);
@@ -21,11 +22,12 @@ const names = (filters, { t, k }) =>
 export class MemoryGateway {
   /** @type {(command: Command) => boolean} */
   refuses = () => false;
+  takesFiles = false;
   /** @type {Map<string, string>} the user of each device that has one */
   users = new Map();
   /** @type {string[] | undefined} the user's groups; states name none, so a device would delete them */
   groups;
-  /** @type {Map<string, { t: string, k: string, at: number, state: Json }>} */
+  /** @type {Map<string, { t: string, k: string, at: number, state: Json, notice?: JsonObject }>} */
   #entities = new Map();
   /** @type {Map<string, Session>} */
   #sessions = new Map();
@@ -37,9 +39,12 @@ export class MemoryGateway {
   /** Answers all requests of this process until the test ends. @param {TestContext} t */
   constructor(t) {
     this.#t = t;
-    t.mock.method(globalThis, 'fetch', async (/** @type {string} */ _, /** @type {Json} */ { body, headers }) =>
-      Response.json(await this.#answer(headers.get('X-Session-Id'), JSON.parse(body)[0])),
-    );
+    t.mock.method(globalThis, 'fetch', async (/** @type {string} */ url, /** @type {Json} */ { body, headers }) => {
+      if (!url.includes('/files/'))
+        return Response.json(await this.#answer(headers.get('X-Session-Id'), JSON.parse(body)[0]));
+      const progress = { offset: 0, complete: true, safe: true };
+      return this.takesFiles ? Response.json(progress) : Response.json({}, { status: 503 });
+    });
   }
 
   /** Opens a client that is closed with the test. @param {Options} [options] @returns {Promise<EdgeClient>} */
@@ -58,6 +63,12 @@ export class MemoryGateway {
   /** @param {string} t @param {string} k */
   state(t, k) {
     return this.#entities.get(`${t}|${k}`)?.state ?? MODELS.get(t)?.empty;
+  }
+
+  /** Changes an entity as a concurrent write would, and reports a write to it. @param {Write} write @param {string | undefined} code @param {Json} state */
+  lose({ type: t, id: k, name: n }, code, state) {
+    this.#entities.set(`${t}|${k}`, { t, k, state, at: ++this.#position, notice: { n, code } });
+    this.#wake();
   }
 
   /** Returns the members of a room. @param {string} t @param {string} k @param {Session} [except] */
@@ -103,7 +114,7 @@ export class MemoryGateway {
       want: hello.want,
       limits: { items: 500, item: 1 << 18, message: 1 << 20 },
       remember: 1e12,
-      can: ['batches', 'history', 'parts', 'presence', 'runs', ...(this.groups ? ['groups'] : [])],
+      can: ['batches', 'history', 'lost', 'parts', 'presence', 'runs', ...(this.groups ? ['groups'] : [])],
     };
   }
 
@@ -157,7 +168,8 @@ export class MemoryGateway {
         const news = [...session.news.values()];
         session.news.clear();
         const access = this.groups && { groups: this.groups };
-        return [...news, { frame: 'changes', ask, items, access, from: `${this.#position}` }];
+        const lost = { frame: 'lost', items: changed.flatMap(({ notice }) => notice ?? []) };
+        return [...news, lost, { frame: 'changes', ask, items, access, from: `${this.#position}` }];
       }
       await new Promise((resolve) => {
         const wake = () => resolve(this.#polls.delete(wake));

@@ -5,6 +5,8 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import { EdgeClient } from '../client/index.js';
+// Simulated time would race ahead while a client loads this module.
+import '../client/losses.js';
 import { MemoryStore } from '../client/memory.js';
 import { ModelCluster } from './model-cluster.js';
 import { pushingSocket } from './pushing-socket.js';

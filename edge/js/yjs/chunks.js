@@ -35,6 +35,11 @@ export function newId(author, forSnapshot) {
 export const ydoc = {
   empty: { chunks: {}, replaces: {} },
   predict: (state) => state,
+  include(state, { id, piece = 0, pieces = 1, bytes }) {
+    const known = [...(state.chunks[id] ?? Array(pieces).fill(null))];
+    known[piece] = bytes;
+    return { ...state, chunks: { ...state.chunks, [id]: known } };
+  },
   coalesce(first, second) {
     const areUpdates = [first, second].every((it) => !it.pieces && !it.replaces && !it.bytes.endsWith('='));
     // A provider skips the ids that it wrote, so they must not acquire the updates of another.

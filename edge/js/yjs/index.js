@@ -2,3 +2,4 @@
 export { ydoc } from './chunks.js';
 export { readYdoc } from './documents.js';
 export { YjsProvider } from './provider.js';
+export { plainText, watchPlainText } from './text.js';
