@@ -29,8 +29,8 @@ export const plainText = (doc, root = 'default') =>
     .join('\n');
 
 /**
- * Keeps a `ydoc` in sync, and calls the listener with its `plainText`, immediately and after each change. That includes
- * the device's unsent edits. Returns a function that removes the listener.
+ * Calls the listener with the `plainText` of a `ydoc`, immediately and after each change. Like a query, it reads the
+ * local copy with its unsent edits, and needs a subscription. Returns a function that removes the listener.
  * @param {Pick<EdgeClient, 'entity' | 'on'>} client opened with `types: { ydoc }`
  * @param {string} id @param {(text: string) => void} listener @param {string} [root] @returns {() => void}
  */
@@ -54,9 +54,6 @@ export function watchPlainText(client, id, listener, root) {
     last = text;
     guarded(() => listener(text));
   };
-  const stops = [tab.hold(entity.name), client.on('change', (types) => types.has('ydoc') && refresh())];
   refresh();
-  return () => {
-    for (const stop of stops) stop();
-  };
+  return client.on('change', (types) => types.has('ydoc') && refresh());
 }

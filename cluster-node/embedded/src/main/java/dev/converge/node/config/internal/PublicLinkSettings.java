@@ -7,13 +7,13 @@ import java.util.Set;
  * them. A rate of 0 is no limit.
  */
 public record PublicLinkSettings(
-    Set<String> types, int rate, int ratePerAddress, int missesPerAddress) {
+    Set<String> types, String richText, int rate, int ratePerAddress, int missesPerAddress) {
   /** No type can be read with a link. */
-  public static final PublicLinkSettings OFF = new PublicLinkSettings(Set.of(), 0, 0, 0);
+  public static final PublicLinkSettings OFF = new PublicLinkSettings(Set.of(), "", 0, 0, 0);
 
   private static final int MAX_RATE = 1_000_000;
 
-  static PublicLinkSettings read(Section links, Set<String> ruledTypes) {
+  static PublicLinkSettings read(Section links, Set<String> ruledTypes, boolean isYdocLike) {
     String rates = "must be a number from 0 to " + MAX_RATE;
     PublicLinkSettings settings =
         new PublicLinkSettings(
@@ -22,6 +22,11 @@ public record PublicLinkSettings(
                     "types",
                     ruledTypes::contains,
                     "must be a list of types that have rules in converge.access")),
+            links.text(
+                "rich-text",
+                it -> it.isEmpty() || isYdocLike,
+                "must be empty unless converge.access.ydoc.like is set",
+                ""),
             links.number("rate", 0, MAX_RATE, rates),
             links.number("rate-per-address", 0, MAX_RATE, rates),
             links.number("misses-per-address", 0, MAX_RATE, rates));

@@ -35,6 +35,9 @@ public record RuleSettings(
         Set.copyOf(access.cascading(documents, declared.keySet())),
         layout,
         JwtSettings.read(security.section("jwt")),
-        PublicLinkSettings.read(security.section("public-links"), access.rules().keySet()));
+        PublicLinkSettings.read(
+            security.section("public-links"),
+            access.rules().keySet(),
+            access.rules().getOrDefault("ydoc", Map.of()).containsKey(AccessSettings.LIKE)));
   }
 }

@@ -209,6 +209,11 @@ public final class AccessGuard {
     return links.types();
   }
 
+  /** Returns the root of the Yjs documents whose text public links show, or an empty string. */
+  public String publicRichText() {
+    return links.richText();
+  }
+
   /** Counts a public link that has led nowhere, which may be a guess. */
   public void completed(HttpRequest request, @Nullable Principal who, int status) {
     if (status == 404 && who != null && who.hasPublicLink()) {

@@ -77,6 +77,10 @@ final class PublicLinks {
     return settings.types();
   }
 
+  String richText() {
+    return settings.richText();
+  }
+
   /** Counts a request that has found nothing. */
   void missed(String address) {
     misses.ifPresent(it -> it.take(address, nanos.getAsLong()));

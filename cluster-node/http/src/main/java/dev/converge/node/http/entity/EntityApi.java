@@ -60,7 +60,10 @@ public final class EntityApi implements RouteGroup {
         .addTo(router);
     Set<String> linked = context.access().publicTypes();
     if (!linked.isEmpty()) {
-      new PublicRoutes(host, ListHost.of(entities, indexes), types, rules)
+      ListHost lists = ListHost.of(entities, indexes);
+      PublicTexts texts =
+          new PublicTexts(context.access().publicRichText(), lists, types, rules.rules());
+      new PublicRoutes(host, lists, types, rules, texts)
           .addTo(router, HostedAt.entity(partitions.layout()));
     }
     new ReclaimRoute(entities, context.blocking()).addTo(router);

@@ -37,12 +37,15 @@ final class PublicRoutes {
   private final ListHost lists;
   private final HostedTypes types;
   private final RuleCheck rules;
+  private final PublicTexts texts;
 
-  PublicRoutes(EntityHost entities, ListHost lists, HostedTypes types, RuleCheck rules) {
+  PublicRoutes(
+      EntityHost entities, ListHost lists, HostedTypes types, RuleCheck rules, PublicTexts texts) {
     this.entities = entities;
     this.lists = lists;
     this.types = types;
     this.rules = rules;
+    this.texts = texts;
   }
 
   void addTo(Router router, HostedAt host) {
@@ -53,8 +56,19 @@ final class PublicRoutes {
 
   private <S> CompletionStage<HttpResponse> get(Call call, HostedType<?, ?, S> type) {
     call.onlyQuery();
-    ObjectNode body = Json.object().put("id", call.key("id")).put("type", type.type().name());
-    return state(call, type).thenApply(it -> Responses.json(body.set("state", type.state(it))));
+    String id = call.key("id");
+    String name = type.type().name();
+    ObjectNode body = Json.object().put("id", id).put("type", name);
+    CompletionStage<S> state = state(call, type);
+    if (texts.appliesTo(name)) {
+      state =
+          state
+              .thenRunAsync(
+                  () -> texts.of(name, id).ifPresent(it -> body.put("text", it)),
+                  rules.readers().blocking())
+              .thenCompose(_ -> state(call, type));
+    }
+    return state.thenApply(it -> Responses.json(body.set("state", type.state(it))));
   }
 
   private <S> CompletionStage<S> state(Call call, HostedType<?, ?, S> type) {
@@ -113,11 +127,18 @@ final class PublicRoutes {
     for (String id : ids) {
       Predicate<S> isChild =
           state -> query.parent().equals(rules.rules().link(query.type(), id, state).parent());
+      ObjectNode more = Json.object();
       page.load(
           type,
           id,
-          () ->
-              lists.peek(type.type(), id).filter(isChild).filter(it -> readable.includes(id, it)));
+          more,
+          () -> {
+            texts.of(query.type(), id).ifPresent(it -> more.put("text", it));
+            return lists
+                .peek(type.type(), id)
+                .filter(isChild)
+                .filter(it -> readable.includes(id, it));
+          });
       if (page.isFull()) {
         return page.end(Optional.of(id));
       }

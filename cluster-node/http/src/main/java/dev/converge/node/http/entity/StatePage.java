@@ -71,9 +71,15 @@ final class StatePage {
    * @return false if {@code read} gave no state
    */
   <S> boolean load(HostedType<?, ?, S> type, String id, Supplier<Optional<S>> read) {
+    return load(type, id, Json.object(), read);
+  }
+
+  /** Adds an entity with further fields, which {@code read} may fill. */
+  <S> boolean load(
+      HostedType<?, ?, S> type, String id, ObjectNode more, Supplier<Optional<S>> read) {
     try {
       Optional<S> state = read.get();
-      state.filter(it -> !isDeleted(it)).ifPresent(it -> add(id, type.state(it)));
+      state.filter(it -> !isDeleted(it)).ifPresent(it -> add(id, type.state(it), more));
       return state.isPresent();
     } catch (EntityDamagedException e) {
       report(id, Problem.of(e));
@@ -94,8 +100,13 @@ final class StatePage {
   }
 
   void add(String id, JsonNode state) {
+    add(id, state, Json.object());
+  }
+
+  private void add(String id, JsonNode state, ObjectNode more) {
     ObjectNode entity = Json.object().put("id", id);
     entity.set("state", state);
+    entity.setAll(more);
     body.withArrayProperty("ids").add(budget.spend(Json.text(id)));
     body.withArrayProperty("entities").add(budget.spend(entity));
   }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class PublicLinksTest {
   private long now;
   private final PublicLinks links =
-      new PublicLinks(new PublicLinkSettings(Set.of("board"), 2, 1, 2), () -> now);
+      new PublicLinks(new PublicLinkSettings(Set.of("board"), "", 2, 1, 2), () -> now);
 
   private void admit(String address, int times) {
     for (int i = 0; i < times; i++) {

@@ -23,7 +23,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * {@code ydoc}: the updates of a Yjs document, as chunks that nodes never decode. Clients compact a
+ * {@code ydoc}: the updates of a Yjs document, as chunks that the type never decodes. Clients compact a
  * document by adding a chunk that replaces others. Commands merge at any age, and each costs
  * O(chunks).
  */
