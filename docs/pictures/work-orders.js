@@ -101,7 +101,7 @@ try {
   await compose(desktop, await shoot(worker, 'phone'));
 
   await assign(lead, 'Worker 2');
-  await toggleSync(worker, 'Synced');
+  await toggleSync(worker, 'Attention');
   await worker.getByText('This job is not on this device').waitFor();
   await worker.getByRole('link', { name: 'All jobs' }).click();
   await worker.getByRole('alert').waitFor();

@@ -5,7 +5,7 @@ import { SyncStatus } from './SyncStatus';
 import { Avatar } from './ui';
 
 /** The connection, the signed-in user and the sign-out. */
-export function Session({ forget }: { forget?: (user: string) => void }) {
+export function Session() {
   const user = use(UserContext);
   return (
     <aside aria-label="Session">
@@ -17,7 +17,7 @@ export function Session({ forget }: { forget?: (user: string) => void }) {
           <small>Switch demo user</small>
         </span>
       </a>
-      <SignOut forget={forget} />
+      <SignOut />
     </aside>
   );
 }

@@ -1,27 +1,20 @@
 import type { CodedError } from '@converge/edge';
 import { useClient, useStatus } from '@converge/edge/react';
-import { use, useEffect, useState } from 'react';
+import { useEffect, useState } from 'react';
 import { createPortal } from 'react-dom';
-import { UserContext } from './demo';
 import { useAttempt } from './Toasts';
 import { Dialog, Icon } from './ui';
 
-/**
- * Deletes the user's data from this device, after a question if some of it is nowhere else. `forget` deletes what the
- * application keeps outside the client.
- */
-export function SignOut({ forget }: { forget?: (user: string) => void }) {
+/** Deletes the user's data from this device, after a question if some of it is nowhere else. */
+export function SignOut() {
   const client = useClient();
   const attempt = useAttempt();
-  const user = use(UserContext);
   const { isSignedOut } = useStatus();
   const [isAsking, setAsking] = useState(false);
   // This also runs in the user's other tabs.
   useEffect(() => {
-    if (!isSignedOut) return;
-    forget?.(user);
-    location.replace('/');
-  }, [isSignedOut, user, forget]);
+    if (isSignedOut) location.replace('/');
+  }, [isSignedOut]);
   const signOut = (discardUnsent: boolean) =>
     attempt(() =>
       client.signOut({ discardUnsent }).catch((error: CodedError) => {

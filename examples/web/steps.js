@@ -13,7 +13,7 @@ export const press = (page, name) => page.getByRole('button', { name, exact: tru
 /** @param {Page} page @param {string} name */
 export const follow = (page, name) => page.getByRole('link', { name, exact: true }).click();
 
-/** @param {Page} page @param {'Synced' | 'Offline'} state */
+/** @param {Page} page @param {'Synced' | 'Offline' | 'Attention'} state */
 export const awaitSync = (page, state) => page.locator(`.sync[data-state=${state}]`).waitFor();
 
 /** Chooses a role on the sign-in page. @param {Page} page @param {string} name */
@@ -22,13 +22,13 @@ export async function signIn(page, name) {
   await awaitSync(page, 'Synced');
 }
 
-/** Flips the sync switch. @param {Page} page @param {'Synced' | 'Offline'} state the state that results */
+/** Flips the sync switch. @param {Page} page @param {'Synced' | 'Offline' | 'Attention'} state the state that results */
 export async function toggleSync(page, state) {
   await page.getByRole('switch').click();
   await awaitSync(page, state);
 }
 
-/** Tells whether any row of a device's databases contains a text. @param {Page} page @param {string} text */
+/** Tells whether any row of a device's databases contains a text. @param {Pick<Page, 'evaluate'>} page @param {string} text */
 export const isStored = (page, text) =>
   page.evaluate(async (text) => {
     /** @template T @param {IDBRequest<T>} request @returns {Promise<T>} */

@@ -63,11 +63,14 @@ test('two users share a note, edit it concurrently, and stop sharing it', async 
   await bob.getByLabel('Title').last().fill('Too late');
   await decline(ann, 'Remove', 'Stop sharing this note with bob@example.com?');
   ann.once('dialog', (dialog) => dialog.accept());
+  await bob.getByLabel('Text').last().fill('Pack the stove');
   await press(ann, 'Remove');
   await ann.getByText('Shared with').waitFor({ state: 'detached' });
   await ann.getByLabel('Synced').waitFor();
   await bob.getByLabel('Offline').click();
-  await bob.getByText('Your changes were not saved').waitFor();
+  await bob.getByText('Your changes were not saved: Too late').waitFor();
+  assert.equal(await bob.getByLabel('Your text').inputValue(), 'Pack the stove');
+  await bob.getByLabel('not saved').waitFor();
   await shoot(bob, 'refused');
   await press(bob, 'Discard');
   await bob.getByText('Shared by ann').waitFor({ state: 'detached' });

@@ -5,7 +5,7 @@ import { BoardForm } from './BoardForm';
 import { BoardPage } from './BoardPage';
 import { useBoards } from './boards';
 import { Invitations } from './Invitations';
-import { Refusals } from './Refusals';
+import { LostChanges } from './LostChanges';
 import { boardLink, useRoute } from './route';
 
 export function App() {
@@ -35,7 +35,7 @@ export function App() {
       <Session />
       <main>
         <div className="banners">
-          <Refusals />
+          <LostChanges />
           <Invitations />
         </div>
         {board ? (

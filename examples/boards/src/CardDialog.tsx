@@ -8,7 +8,8 @@ import { Avatar, Dialog, Icon } from '../../web/ui';
 import { type OpenBoard, useBoards } from './boards';
 import { lastRank } from './cards';
 import { formatTime } from './dates';
-import { type Card, COLUMN_IDS, COLUMNS, type ColumnId, type Comment, flatten, summaryOf } from './documents';
+import { useDescription } from './descriptions';
+import { type Card, COLUMN_IDS, COLUMNS, type ColumnId, type Comment, flatten } from './documents';
 
 const Description = lazy(() => import('./Description'));
 
@@ -18,6 +19,7 @@ export function CardDialog({ card, board, onClose }: { card: Card; board: OpenBo
   const toast = useToast();
   const targets = useBoards().boards.filter((it) => it.mayEdit || it.id === board.id);
   const handle = client.document('card', card.id);
+  const description = useDescription(card.id);
   const [initial] = useState({ title: card.title, board: card.board, column: card.column });
   const form = useRef<HTMLFormElement>(null);
 
@@ -50,8 +52,8 @@ export function CardDialog({ card, board, onClose }: { card: Card; board: OpenBo
           <div className="field wide">
             Description
             <ErrorBoundary message="The editor could not be loaded.">
-              <Suspense fallback={<div className="editor loading">{summaryOf(card)}</div>}>
-                <Description card={card} mayEdit={board.mayEdit} />
+              <Suspense fallback={<div className="editor loading">{description}</div>}>
+                <Description id={card.id} mayEdit={board.mayEdit} />
               </Suspense>
             </ErrorBoundary>
           </div>

@@ -10,7 +10,8 @@ import { Icon } from '../../web/ui';
 import type { OpenBoard } from './boards';
 import { Column } from './Column';
 import { type Layout, lastRank, layoutOf, place, withLast } from './cards';
-import { type Card, COLUMN_IDS, COLUMNS, type ColumnId, summaryOf } from './documents';
+import { useDescription } from './descriptions';
+import { type Card, COLUMN_IDS, COLUMNS, type ColumnId } from './documents';
 
 /** A mouse or a long touch drags a card by any part of it. The keyboard uses its handle. */
 const SENSORS = [
@@ -126,7 +127,7 @@ function Target(props: { board: OpenBoard; column: ColumnId; count: number; chil
 function Tile(props: { card: Card; column: ColumnId; index: number; mayEdit: boolean; onOpen(id: string): void }) {
   const { card, column, index, mayEdit, onOpen } = props;
   const { id, title } = card;
-  const summary = summaryOf(card);
+  const summary = useDescription(id);
   const { ref, handleRef } = useSortable({ id, index, group: column, disabled: !mayEdit, data: { name: title } });
   const comments = useQuery({ type: 'comment', where: { 'fields.card': id } }).rows.length;
   const isUnsent = useQueue().some((write) => write.id === id && ['pending', 'sending'].includes(write.status));

@@ -1,5 +1,5 @@
-// The editor of a card's description. It is loaded on demand, with Tiptap and Yjs.
-import { type Client, useClient } from '@converge/edge/react';
+// The editor of a card's description. It is loaded on demand, with Tiptap.
+import { useClient } from '@converge/edge/react';
 import { YjsProvider } from '@converge/edge/yjs';
 import { Editor } from '@tiptap/core';
 import { Collaboration } from '@tiptap/extension-collaboration';
@@ -9,10 +9,8 @@ import { use, useEffect, useRef, useState } from 'react';
 import * as Y from 'yjs';
 import { DemoContext, nameOf, UserContext } from '../../web/demo';
 import { reasonOf, useToast } from '../../web/Toasts';
-import type { Card } from './documents';
 
 const COLORS = ['#4146d0', '#0b7a63', '#a8500b'];
-const SUMMARY_DELAY = 500;
 const TOOLS = [
   { label: 'Bold', icon: 'M7 12h7a4 4 0 0 1 0 8H7V4h6a4 4 0 0 1 0 8', name: 'bold', command: 'toggleBold' },
   { label: 'Italic', icon: 'M10 4h8M6 20h8m0-16-4 16', name: 'italic', command: 'toggleItalic' },
@@ -30,48 +28,18 @@ const TOOLS = [
   },
 ] as const;
 
-/** Turns a plain description into an update. Equal texts give equal updates, so several devices insert it only once. */
-function updateOf(text: string) {
-  const doc = new Y.Doc();
-  doc.clientID = [...text].reduce((hash, it) => Math.imul(hash ^ (it.codePointAt(0) ?? 0), 16777619) >>> 0, 2166136261);
-  for (const line of text.split(/\r?\n/)) {
-    const paragraph = new Y.XmlElement('paragraph');
-    if (line) paragraph.push([new Y.XmlText(line)]);
-    doc.getXmlFragment('default').push([paragraph]);
-  }
-  return Y.encodeStateAsUpdate(doc);
-}
-
-/** Copies the text into the card, because tiles and public links do not read Yjs documents. */
-function summarize(client: Client, id: string, text: string, converted?: string) {
-  const card = client.document('card', id);
-  const { board, summary, description } = card.view().value.fields;
-  const next = text.slice(0, 2000).replace(/\p{Cs}$/u, '');
-  // The plain description goes only once a node has accepted the edits that contain it.
-  const hasFailed = client.queue().some((write) => write.id === id && ['refused', 'asked'].includes(write.status));
-  const isAccepted = !hasFailed && !client.entity('ydoc', id).view().pending;
-  const isObsolete = isAccepted && converted && converted === description;
-  if (board && (next !== (summary ?? description ?? '') || isObsolete))
-    return card.patch({ summary: next, ...(isObsolete && { description: null }) });
-}
-
-export default function Description({ card, mayEdit }: { card: Card; mayEdit: boolean }) {
+export default function Description({ id, mayEdit }: { id: string; mayEdit: boolean }) {
   const client = useClient();
   const toast = useToast();
   const user = use(UserContext);
   const color = COLORS[Object.keys(use(DemoContext).users).indexOf(user)];
   const element = useRef<HTMLDivElement>(null);
-  const [plain] = useState(card.description);
   const [{ editor }, setShown] = useState<{ editor?: Editor }>({});
-  const { id } = card;
 
   useEffect(() => {
-    const options = { initial: plain ? updateOf(plain) : undefined, readOnly: !mayEdit };
-    const provider = new YjsProvider(client, id, new Y.Doc(), options);
+    const provider = new YjsProvider(client, id, new Y.Doc(), { readOnly: !mayEdit });
 
     function open() {
-      let hasEdited = false;
-      let timer: number | undefined;
       const editor = new Editor({
         element: element.current,
         editable: mayEdit,
@@ -84,38 +52,21 @@ export default function Description({ card, mayEdit }: { card: Card; mayEdit: bo
         ],
         onTransaction: ({ editor }) => setShown({ editor }),
       });
-      function flush() {
-        clearTimeout(timer);
-        timer = undefined;
-        const text = editor.getText({ blockSeparator: '\n' }).replace(/\n+/g, '\n').trim();
-        // After a sign-out, the client throws instead of rejecting.
-        (async () => summarize(client, id, text, plain))().catch((error) => toast(reasonOf(error)));
-      }
-      // Whoever has edited also summarizes the edits that are merged with theirs.
-      provider.doc.on('update', (_, origin) => {
-        hasEdited ||= mayEdit && origin !== provider;
-        clearTimeout(timer);
-        if (hasEdited) timer = window.setTimeout(flush, SUMMARY_DELAY);
-      });
       setShown({ editor });
-      return (isRejected = false) => {
-        if (timer && !isRejected) flush();
-        clearTimeout(timer);
-        editor.destroy();
-      };
+      return editor;
     }
 
-    let close = open();
+    let editor = open();
     provider.on('error', (error) => toast(reasonOf(error)));
     provider.on('reset', () => {
-      close(true);
-      close = open();
+      editor.destroy();
+      editor = open();
     });
     return () => {
-      close();
+      editor.destroy();
       provider.destroy();
     };
-  }, [client, id, plain, mayEdit, user, color, toast]);
+  }, [client, id, mayEdit, user, color, toast]);
 
   return (
     <div className="editor">

@@ -4,12 +4,14 @@ import { NODE_URL } from '../../web/demo';
 import { Brand, Empty, Icon } from '../../web/ui';
 import { Column } from './Column';
 import { type Layout, layoutOf } from './cards';
-import { type Board, type Card, COLUMN_IDS, summaryOf } from './documents';
+import { type Board, type Card, COLUMN_IDS } from './documents';
 
 const POLL_INTERVAL = 5000;
 
-type Entity<T> = { id: string; state: { fields: T } };
-type Content = { title: string; layout: Layout } | 'private';
+/** The node derives `text` from the card's description. */
+type Entity<T> = { id: string; state: { fields: T }; text?: string };
+type PublicCard = Card & { text?: string };
+type Content = { title: string; layout: Layout<PublicCard> } | 'private';
 
 /** Returns nothing for a 404. The browser revalidates its cached response, so unchanged content is not sent again. */
 async function read<T>(path: string) {
@@ -23,12 +25,12 @@ async function load(id: string): Promise<Content> {
   const path = `board/${encodeURIComponent(id)}`;
   const board = await read<Entity<Board>>(path);
   if (!board) return 'private';
-  const cards: Card[] = [];
+  const cards: PublicCard[] = [];
   for (let after: string | null = ''; after !== null;) {
     const query = new URLSearchParams({ child: 'card', limit: '1000', ...(after && { after }) });
     const page: { entities: Entity<Card>[]; next: string | null } | undefined = await read(`${path}/children?${query}`);
     if (!page) return 'private';
-    cards.push(...page.entities.map(({ id, state }) => ({ ...state.fields, id })));
+    cards.push(...page.entities.map(({ id, state, text }) => ({ ...state.fields, id, text })));
     after = page.next;
   }
   // Pages are sorted by id and sorting is stable, so equal ranks have the same order as on devices.
@@ -88,7 +90,7 @@ export function PublicBoard({ id }: { id: string }) {
                     {content.layout[column].map((card) => (
                       <li className="tile" key={card.id}>
                         <strong>{card.title}</strong>
-                        {summaryOf(card) && <p className="summary">{summaryOf(card)}</p>}
+                        {card.text && <p className="summary">{card.text}</p>}
                       </li>
                     ))}
                   </ul>

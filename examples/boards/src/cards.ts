@@ -3,9 +3,9 @@ import type { Client } from '@converge/edge/react';
 import { type Card, type ColumnId, flatten } from './documents';
 
 /** The cards of each column, in their order. */
-export type Layout = Record<ColumnId, Card[]>;
+export type Layout<C = Card> = Record<ColumnId, C[]>;
 
-export function layoutOf(sorted: Card[]): Layout {
+export function layoutOf<C extends Card>(sorted: C[]): Layout<C> {
   const within = (column: ColumnId) => sorted.filter((card) => card.column === column);
   return { todo: within('todo'), doing: within('doing'), done: within('done') };
 }

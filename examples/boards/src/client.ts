@@ -16,7 +16,7 @@ export async function openClient(user: string) {
   });
   for (const type of ['board', 'invitation', 'card', 'comment'] as const) await client.want({ type });
   await client.want({ type: 'claim', prefix: 'address/' });
-  // Descriptions can then be edited offline, even if their cards were never opened.
+  // Tiles show the descriptions, which can then also be edited offline.
   await client.want({ type: 'ydoc' });
   return client;
 }

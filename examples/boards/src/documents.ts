@@ -7,7 +7,6 @@ export const COLUMN_IDS = ['todo', 'doing', 'done'] as const;
 export const ROLES = { editor: 'Can edit', viewer: 'Can view' } as const;
 
 const title = v.pipe(v.string(), v.nonEmpty('Enter a title.'), v.maxLength(80, 'Use at most 80 characters.'));
-const text = v.pipe(v.string(), v.maxLength(2000, 'Use at most 2,000 characters.'));
 
 export const Board = v.object({ owner: v.string(), title, public: v.optional(v.boolean()) });
 
@@ -16,16 +15,12 @@ export const Card = v.object({
   column: v.picklist(COLUMN_IDS),
   rank: v.string(),
   title,
-  /** Plain text with which a card was created. The first edit moves it into the card's `ydoc`. */
-  description: v.optional(text),
-  /** A copy of the text of the card's `ydoc`. */
-  summary: v.optional(text),
 });
 
 export const Comment = v.object({
   card: v.string(),
   author: v.string(),
-  text: v.pipe(text, v.nonEmpty('Write a comment.')),
+  text: v.pipe(v.string(), v.nonEmpty('Write a comment.'), v.maxLength(2000, 'Use at most 2,000 characters.')),
   at: v.string(),
 });
 
@@ -45,8 +40,6 @@ export type Card = Stored<typeof Card>;
 export type Comment = Stored<typeof Comment>;
 export type Invitation = Stored<typeof Invitation>;
 export type ColumnId = Card['column'];
-
-export const summaryOf = ({ summary, description }: Card) => summary ?? description;
 
 /** Turns views into plain objects. Views have optional fields, but the nodes' schemas require these. */
 export const flatten = <T extends { id: string }>(rows: readonly { id: string; value: { fields: Partial<T> } }[]) =>

@@ -56,7 +56,7 @@ async function editTogether(ann, bob) {
   await press(bob, 'Bulleted list');
   await bob.keyboard.type('Ask *legal* today');
   await press(bob, 'Close');
-  await eventually(() => isStored(bob, 'Ask legal today'), true);
+  await tileOf(bob, 'Ask legal today').waitFor();
   await bob.reload();
   await press(bob, title);
   const list = '<ul><li><p>Ask <em>legal</em> today</p></li></ul>';
@@ -210,7 +210,7 @@ test('an invited user gets a role, and a change beyond it is shown as refused', 
   await ann.getByLabel('Role of cleo@example.com').selectOption('viewer');
   await eventually(() => ann.getByLabel('Role of cleo@example.com').inputValue(), 'viewer');
   await awaitSync(ann, 'Synced');
-  await toggleSync(cleo, 'Synced');
+  await toggleSync(cleo, 'Attention');
   await cleo.getByRole('alert').getByText('“The lake house is free in May.”').waitFor();
   assert.match((await cleo.locator('.why').textContent()) ?? '', /card\.update/);
   await cleo.getByText('View only').waitFor();

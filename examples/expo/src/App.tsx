@@ -1,7 +1,7 @@
-import { ConvergeProvider, useClient, useQuery, useQueue, useStatus } from '@converge/edge/react';
+import { ConvergeProvider, useClient, useLostWork, useQuery, useStatus } from '@converge/edge/react';
 import { randomUUID } from 'expo-crypto';
 import { useEffect, useState } from 'react';
-import { Alert, FlatList, StyleSheet, Switch, Text, TextInput, View } from 'react-native';
+import { Alert, Button, FlatList, StyleSheet, Switch, Text, TextInput, View } from 'react-native';
 import { opening } from './client';
 
 export function App() {
@@ -37,6 +37,7 @@ function Checklist() {
   return (
     <>
       <SyncStatus />
+      <LostChanges />
       <TextInput
         style={styles.input}
         placeholder="Add a task"
@@ -64,10 +65,20 @@ function Checklist() {
 }
 
 function SyncStatus() {
-  const { phase, error, setAside } = useStatus();
-  const unsent = useQueue().filter(({ status }) => status === 'pending' || status === 'sending').length;
+  const { phase, error, setAside, unsent } = useStatus();
   const problem = error ?? setAside[0]?.error;
-  return <Text style={styles.status}>{`${problem ?? phase}. Unsent changes: ${unsent}`}</Text>;
+  return <Text style={styles.status}>{`${problem ?? phase}. Only on this phone: ${unsent.total}`}</Text>;
+}
+
+/** Lists the changes that a node has refused, or that someone else's change has undone. */
+function LostChanges() {
+  return useLostWork().map(({ id, cause, drafts, retry, dismiss }) => (
+    <View style={styles.task} key={id}>
+      <Text style={styles.title}>{`Not saved: ${drafts.task?.fields.title ?? 'a task'} (${cause.why})`}</Text>
+      {cause.refusalCode !== 'deleted' && <Button title="Try again" onPress={() => retry().catch(report)} />}
+      <Button title="Discard" onPress={() => dismiss().catch(report)} />
+    </View>
+  ));
 }
 
 const styles = StyleSheet.create({

@@ -1,6 +1,6 @@
 import { useClient, useQuery } from '@converge/edge/react';
 import { NoteCard } from './NoteCard';
-import { Refusals, SyncSwitch } from './Sync';
+import { LostChanges, SyncSwitch } from './Sync';
 
 export function App({ user }: { user: string }) {
   const client = useClient();
@@ -18,7 +18,7 @@ export function App({ user }: { user: string }) {
         </a>
       </header>
       <main>
-        <Refusals />
+        <LostChanges />
         {/* A double click creates only one note. */}
         <button type="button" onClick={({ detail }) => detail < 2 && create()}>
           New note

@@ -1,45 +1,44 @@
-import { useClient, useQueue, useStatus } from '@converge/edge/react';
+import { useClient, useLostWork, useStatus } from '@converge/edge/react';
 
-/** Shows the connection, and lets you try working without it. */
+/** Shows the connection and what is only on this device, and lets you try working offline. */
 export function SyncSwitch() {
   const client = useClient();
-  const { phase, error, lastSync } = useStatus();
-  const unsent = useQueue().filter(({ status }) => status === 'pending' || status === 'sending').length;
+  const { phase, error, lastSync, unsent } = useStatus();
   const isPaused = phase === 'paused';
   const isOffline = isPaused || phase === 'offline' || error;
+  const progress = unsent.failed ? `${unsent.total} not saved` : unsent.total || !lastSync ? 'Syncing' : 'Synced';
   return (
     <label title={error}>
       <input type="checkbox" checked={!isPaused} onChange={() => (isPaused ? client.resume() : client.pause())} />
-      {isOffline ? `Offline, ${unsent} unsent` : unsent || !lastSync ? 'Syncing' : 'Synced'}
+      {isOffline ? `Offline, ${unsent.total} unsent` : progress}
     </label>
   );
 }
 
-/** A node can refuse a write long after it was made, for example if the note is no longer shared. */
-export function Refusals() {
-  const client = useClient();
-  const refused = useQueue().filter(({ status }) => status === 'refused');
-  if (refused.length === 0) return null;
-
-  async function settle(action: 'retry' | 'drop') {
-    for (const write of refused) await client[action](write);
-  }
-
-  return (
-    <div className="card" role="alert">
-      <strong>Your changes were not saved. The note may no longer be shared with you.</strong>
-      <details>
-        <summary>Details</summary>
-        <p>{refused[0].why}</p>
-      </details>
-      <div>
-        <button type="button" onClick={() => settle('retry')}>
-          Try again
-        </button>{' '}
-        <button type="button" className="quiet" onClick={() => settle('drop')}>
-          Discard
-        </button>
+/** A write can fail long after it was made, for example if the note is no longer shared, or was deleted meanwhile. */
+export function LostChanges() {
+  return useLostWork().map(({ id, cause, drafts, retry, dismiss }) => {
+    const isDeleted = cause.refusalCode === 'deleted';
+    const reason = cause.isLost ? 'Someone else changed it at the same time.' : 'It may no longer be shared with you.';
+    return (
+      <div className="card" role="alert" key={id}>
+        <strong>Your changes were not saved: {drafts.note?.fields.title || 'Untitled'}</strong>
+        {drafts.text && <textarea aria-label="Your text" value={drafts.text.text} rows={4} readOnly />}
+        <details>
+          <summary>{isDeleted ? 'Someone else has deleted the note.' : reason}</summary>
+          <p>{cause.why}</p>
+        </details>
+        <div>
+          {!isDeleted && (
+            <button type="button" onClick={retry}>
+              Try again
+            </button>
+          )}{' '}
+          <button type="button" className="quiet" onClick={dismiss}>
+            Discard
+          </button>
+        </div>
       </div>
-    </div>
-  );
+    );
+  });
 }

@@ -2,6 +2,7 @@
 /** @typedef {{ till: number, items: string, cents: number, at: string, isServed: boolean }} Order */
 import { EdgeClient } from '@converge/edge';
 import { escrow, shareOf } from '@converge/edge/escrow';
+import { lostWork } from '@converge/edge/lost-work';
 import { terminal } from '@converge/edge/terminal';
 
 const MENU = { Espresso: 240, Cappuccino: 360, Tea: 280, Lemonade: 320, Croissant: 260, 'Carrot cake': 420 };
@@ -130,11 +131,30 @@ function showOrders(orders) {
   find('#orders').replaceChildren(...shown.map(rowOf));
 }
 
+/** The hub keeps the orders that the head office has not taken, until any till decides. */
+function showLost() {
+  const rows = lostWork(client).map(({ writes, cause, retry, dismiss }) => {
+    const row = document.importNode(/** @type {HTMLTemplateElement} */ (document.getElementById('loss')).content, true);
+    const order = writes.findLast(({ type }) => type === 'order');
+    find('strong', row).textContent = `Not saved: ${(order && client.draft(order))?.fields.items ?? 'an order'}`;
+    find('small', row).textContent =
+      cause.refusalCode === 'deleted' ? 'The head office has deleted it.' : (cause.why ?? '');
+    Object.assign(find('.retry', row), {
+      hidden: cause.refusalCode === 'deleted',
+      onclick: () => retry().catch(report),
+    });
+    find('.dismiss', row).onclick = () => dismiss().catch(report);
+    return row;
+  });
+  find('#lost').replaceChildren(...rows);
+}
+
 function showLink() {
-  const { code, phase } = client.status;
+  const { code, phase, unsent } = client.status;
   const isLost = code === 'hub-unreachable' || phase === 'stopped';
   const state = isLost ? 'No hub' : code ? 'No uplink' : 'Online';
-  find('#link').textContent = find('#link').dataset.state = state;
+  find('#link').dataset.state = state;
+  find('#link').textContent = unsent.total ? `${state} · ${unsent.total} unsent` : state;
   Object.assign(find('#uplink'), {
     textContent: code ? 'Restore the uplink' : 'Cut the uplink',
     disabled: isLost,
@@ -158,6 +178,7 @@ find('#charge').onclick = charge;
 client.watch({ type: 'order', orderBy: 'fields.at', descending: true }, showOrders);
 client.entity('escrow', CAKE.id).watch(showCake);
 client.on('status', showLink);
-client.on('refused', ({ why }) => report(new Error(`The head office refused a change: ${why}`)));
+client.on('change', showLost);
+showLost();
 showLink();
 showBasket();

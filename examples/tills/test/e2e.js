@@ -59,6 +59,31 @@ test('two tills share their orders while the uplink is cut, and the head office 
   assert.deepEqual({ sold, available }, { sold: 3, available: 9 });
 });
 
+test('a change that the head office undoes stays on the tills until one of them discards it', async () => {
+  const page = await open(1, PHONE);
+  const { ids } = await post('/v1/entities/order');
+  await sell(page, 'Lemonade', 'Lemonade');
+  await eventually(ordersAtNode, ids.length + 1);
+  const id = (await post('/v1/entities/order')).ids.find((/** @type {string} */ it) => !ids.includes(it));
+  await press(page, 'Cut the uplink');
+  await page.getByText('No uplink').waitFor();
+  await page
+    .getByRole('listitem')
+    .filter({ hasText: /2\s×\sLemonade/ })
+    .getByRole('button')
+    .click();
+  await page.getByText('No uplink · 1 unsent').waitFor();
+  await post(`/v1/entities/order/${encodeURIComponent(id)}`, { command: 'delete' });
+  await press(page, 'Restore the uplink');
+  await page.getByText('The head office has deleted it.').waitFor();
+  await page.reload();
+  await page.getByText(/Not saved: 2\s×\sLemonade/).waitFor();
+  await page.screenshot({ path: join(SCREENSHOTS, 'tills-lost.png'), fullPage: true });
+  await checkPage(page, 'main');
+  await press(page, 'Discard');
+  await page.getByText('Online', { exact: true }).waitFor();
+});
+
 for (const [link, origin] of [
   ['HTTP', APP],
   ...(await Promise.all(

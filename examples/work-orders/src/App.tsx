@@ -3,11 +3,10 @@ import { Brand, Empty, Icon } from '../../web/ui';
 import { Invitations } from './Invitations';
 import { JobDetail } from './JobDetail';
 import { JobList } from './JobList';
+import { LostChanges } from './LostChanges';
 import { useNotices } from './notices';
-import { Refusals } from './Refusals';
 import { useRoute } from './route';
 import { Teams } from './Teams';
-import { forgetTitles } from './titles';
 
 export function App() {
   useNotices();
@@ -27,10 +26,10 @@ export function App() {
           Teams
         </a>
       </nav>
-      <Session forget={forgetTitles} />
+      <Session />
       <main>
         <div className="banners">
-          <Refusals />
+          <LostChanges />
           <Invitations />
         </div>
         {isTeams ? (

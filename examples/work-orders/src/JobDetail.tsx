@@ -23,7 +23,10 @@ export function JobDetail({ id }: { id: string }) {
       {isPresent ? (
         <Details view={view} job={job} />
       ) : (
-        <Empty title="This job is not on this device">It may have been deleted or assigned to someone else.</Empty>
+        <>
+          <h1 className="eyebrow">Job</h1>
+          <Empty title="This job is not on this device">It may have been deleted or assigned to someone else.</Empty>
+        </>
       )}
     </div>
   );

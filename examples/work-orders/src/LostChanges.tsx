@@ -1,48 +1,40 @@
-import type { Write } from '@converge/edge';
-import { useClient, useQueue } from '@converge/edge/react';
-import { useAttempt } from '../../web/Toasts';
-import { Icon } from '../../web/ui';
-import { contentOf, refusalOf } from './reasons';
-import { useTitles } from './titles';
+import type { Edit, LostWork, Write } from '@converge/edge';
+import { useClient, useLostWork } from '@converge/edge/react';
+import { nameOf } from '../../web/demo';
+import { LostBanner } from '../../web/LostBanner';
+import { type Job, STATES } from './documents';
+import { Picture } from './Photos';
 
-/** Lists the writes that a node refused. They stay in the queue, also after a restart, until the user decides. */
-export function Refusals() {
-  const refused = useQueue().filter((write) => write.status === 'refused');
-  const titles = useTitles();
-  const bySubject = new Map<string, [Write, ...Write[]]>();
-  for (const write of refused) {
-    // A job and its note have the same id, and share a banner.
-    const key = `${write.type === 'member' ? 'member' : 'job'} ${write.id}`;
-    if (!bySubject.get(key)?.push(write)) bySubject.set(key, [write]);
-  }
-  return [...bySubject].map(([key, writes]) => <Refusal key={key} writes={writes} title={titles.get(writes[0].id)} />);
+function describeField([name, value]: [string, unknown]) {
+  if (name === 'state') return `Set the status to “${STATES[value as Job['state']]}”`;
+  if (name === 'assignee') return value ? `Assign to ${nameOf(String(value))}` : 'Remove the assignee';
+  return `Set ${name} to “${value}”`;
 }
 
-function Refusal({ writes, title }: { writes: [Write, ...Write[]]; title?: string }) {
+function describe({ command: { command, fields = {}, edits = [] } }: Write) {
+  if (command === 'delete') return 'Delete';
+  const photos = (edits as Edit[]).map(({ op }) => (op === 'push' ? 'Add a photo' : 'Remove a photo'));
+  return [...Object.entries(fields).map(describeField), ...photos];
+}
+
+/** Describes the changes to a job and its note, so that the user can pass them on. */
+function contentOf({ writes, drafts }: LostWork) {
+  const note = drafts.text ? [`Note: “${drafts.text.text}”`] : [];
+  return [...writes.flatMap(describe), ...note].join(' · ');
+}
+
+/** Lists the changes that a node has refused, or that someone else's change has undone. */
+export function LostChanges() {
   const client = useClient();
-  const attempt = useAttempt();
-  const [first] = writes;
-  const settle = (action: 'retry' | 'drop') =>
-    attempt(async () => {
-      for (const write of writes) await client[action](write);
-    });
-  const subject = first.type === 'member' ? 'Team change' : (title ?? 'Change to a job');
-  return (
-    <div className="banner refusal" role="alert">
-      <Icon name="alert" />
-      <div className="what">
-        <strong>Refused: {subject}</strong>
-        <blockquote>{contentOf(writes)}</blockquote>
-      </div>
-      <p className="why">{refusalOf(first)}</p>
-      <div className="actions">
-        <button type="button" onClick={() => settle('retry')}>
-          Try again
-        </button>
-        <button type="button" onClick={() => settle('drop')}>
-          Discard
-        </button>
-      </div>
-    </div>
-  );
+  return useLostWork().map((work) => {
+    const title = work.drafts.job?.fields.title ?? (work.cause.type === 'member' ? 'Team change' : 'Change to a job');
+    return (
+      <LostBanner key={work.id} work={work} title={title}>
+        <blockquote>{contentOf(work)}</blockquote>
+        {work.files.map(({ ref }) => (
+          <Picture key={ref.id} job={client.document('job', work.id)} photo={ref} />
+        ))}
+      </LostBanner>
+    );
+  });
 }

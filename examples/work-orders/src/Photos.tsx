@@ -43,21 +43,24 @@ export function Photos({ job, photos }: { job: TypedDocument<Job>; photos: reado
 
 function Photo({ job, photo }: { job: TypedDocument<Job>; photo: FileRef }) {
   const attempt = useAttempt();
-  const file = useFile(job, photo);
   const name = photo.name ?? 'photo';
   const remove = () => confirm(`Remove “${name}” for the whole team?`) && attempt(() => job.detach('photos', photo));
   return (
     <figure>
-      {file.status === 'ready' ? (
-        <a href={file.url} target="_blank" rel="noreferrer">
-          <img src={file.url} alt={name} />
-        </a>
-      ) : (
-        <span title={file.error?.message}>{PLACEHOLDERS[file.status]}</span>
-      )}
+      <Picture job={job} photo={photo} />
       <button type="button" aria-label={`Remove ${name}`} onClick={remove}>
         <Icon name="close" />
       </button>
     </figure>
+  );
+}
+
+export function Picture({ job, photo }: { job: TypedDocument<Job>; photo: FileRef }) {
+  const file = useFile(job, photo);
+  if (file.status !== 'ready') return <span title={file.error?.message}>{PLACEHOLDERS[file.status]}</span>;
+  return (
+    <a href={file.url} target="_blank" rel="noreferrer">
+      <img src={file.url} alt={photo.name ?? 'photo'} />
+    </a>
   );
 }

@@ -107,18 +107,18 @@ test('a reassigned job leaves the device, and the offline change to it is shown 
   await append(worker, 'Filter replaced.');
   await assign(lead, 'Worker 1');
 
-  await toggleSync(worker, 'Synced');
+  await toggleSync(worker, 'Attention');
   const refusal = worker.getByRole('alert').getByText('Set the status to “Done”');
   await refusal.waitFor();
   await worker.getByText('This job is not on this device').waitFor();
-  await eventually(() => isStored(worker, title), false);
+  await cardOf(worker, title).waitFor({ state: 'detached' });
   assert.equal(await lead.getByRole('button', { pressed: true }).textContent(), 'Open');
 
-  await worker.getByRole('alert').getByText('Add to the note: “Filter replaced.”').waitFor();
+  await worker.getByRole('alert').getByText('Note: “Filter replaced.”').waitFor();
   await worker.setViewportSize(PHONE);
   await worker.reload();
   await refusal.waitFor();
-  assert.deepEqual(await worker.locator('.refusal strong').allTextContents(), [`Refused: ${title}`]);
+  assert.deepEqual(await worker.locator('.refusal strong').allTextContents(), [`Not saved: ${title}`]);
   assert.ok(Number((await worker.locator('.refusal').boundingBox())?.height) < PHONE.height / 6);
   await worker.setViewportSize({ width: 1280, height: 720 });
   await assign(lead, 'Worker 2');
@@ -126,7 +126,10 @@ test('a reassigned job leaves the device, and the offline change to it is shown 
   await press(worker, 'Try again');
   await lead.getByRole('button', { name: 'Done', pressed: true }).waitFor();
   await refusal.waitFor({ state: 'detached' });
-  await eventually(() => worker.evaluate(() => localStorage.length), 0);
+  await awaitSync(worker, 'Synced');
+  await assign(lead, 'Worker 1');
+  await eventually(() => isStored(worker, title), false);
+  await assign(lead, 'Worker 2');
 });
 
 test('a sign-out asks before it discards a change, and then leaves no data in any tab', async () => {

@@ -1,12 +1,16 @@
 package dev.converge.examples.boards;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import dev.converge.client.Batch;
 import dev.converge.client.Command;
 import dev.converge.client.ConvergeClient;
 import dev.converge.client.Entity;
 import dev.converge.client.Write;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Map;
 import java.util.UUID;
 
@@ -79,19 +83,27 @@ final class SampleData {
 
   private String card(String board, String column, String title, String description) {
     String next = String.valueOf(rank++);
-    return add(
-        "card",
-        Map.of(
-            "board",
-            board,
-            "column",
-            column,
-            "rank",
-            next,
-            "title",
-            title,
-            "description",
-            description));
+    String id = add("card", Map.of("board", board, "column", column, "rank", next, "title", title));
+    if (!description.isEmpty()) {
+      batch.add(
+          "ydoc", id, Command.of("add").with("id", "0.sample").with("bytes", chunkOf(description)));
+    }
+    return id;
+  }
+
+  /**
+   * Returns the chunk that Yjs makes of a paragraph with fewer than 128 ASCII characters. A server
+   * that writes other rich text needs a Yjs library.
+   */
+  private static String chunkOf(String text) {
+    String update =
+        "\1\3\1\0\7\1\7default\3\11paragraph\7\0\1\0\6\4\0\1\1"
+            + (char) text.length()
+            + text
+            + "\0";
+    ByteBuffer chunk = ByteBuffer.allocate(Math.ceilDiv(5 + update.length(), 3) * 3);
+    chunk.put((byte) 1).putInt(update.length()).put(update.getBytes(US_ASCII));
+    return Base64.getEncoder().encodeToString(chunk.array());
   }
 
   private void comment(String card, String author, String text, Duration age) {

@@ -15,4 +15,14 @@ class BoardsTest {
   void twoUsersAndAnAnonymousReaderShareBoardsInChromium(@TempDir Path directory) throws Exception {
     InChromium.run(new Boards(), directory, "boards/test/e2e.js", "boards/test/input.e2e.js");
   }
+
+  @Test
+  void lostWorkIsShownInChromium(@TempDir Path directory) throws Exception {
+    InChromium.run(new Boards(), directory, "boards/test/lost-work.e2e.js");
+  }
+
+  @Test
+  void lostWorkIsShownInFirefox(@TempDir Path directory) throws Exception {
+    InChromium.runInFirefox(new Boards(), directory, "boards/test/lost-work.e2e.js");
+  }
 }

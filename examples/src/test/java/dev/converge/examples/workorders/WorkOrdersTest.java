@@ -16,4 +16,19 @@ class WorkOrdersTest {
     InChromium.run(
         new WorkOrders(), directory, "work-orders/test/e2e.js", "work-orders/test/input.e2e.js");
   }
+
+  @Test
+  void lostWorkIsShownInChromium(@TempDir Path directory) throws Exception {
+    InChromium.run(new WorkOrders(), directory, "work-orders/test/lost-work.e2e.js");
+  }
+
+  @Test
+  void lostWorkIsShownInFirefox(@TempDir Path directory) throws Exception {
+    InChromium.runInFirefox(new WorkOrders(), directory, "work-orders/test/lost-work.e2e.js");
+  }
+
+  @Test
+  void randomHistoriesLoseNoWriteInSilence(@TempDir Path directory) throws Exception {
+    InChromium.run(new WorkOrders(), directory, "work-orders/test/histories.js");
+  }
 }

@@ -23,9 +23,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * {@code ydoc}: the updates of a Yjs document, as chunks that the type never decodes. Clients compact a
- * document by adding a chunk that replaces others. Commands merge at any age, and each costs
- * O(chunks).
+ * {@code ydoc}: the updates of a Yjs document, as chunks that the type never decodes. Clients
+ * compact a document by adding a chunk that replaces others. Commands merge at any age, and each
+ * costs O(chunks).
  */
 public final class YDocType implements HostedType<YDocType.Add, YDocType.Add, YDocType.State> {
   static final EntityType<Add, Add, State> TYPE =
