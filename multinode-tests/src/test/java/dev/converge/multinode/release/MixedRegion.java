@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.multinode.release.CallTap.Crossing;
+import dev.converge.multinode.suite.JsonHttp;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.ConfigLoader;
 import java.io.BufferedReader;
@@ -98,6 +99,9 @@ public final class MixedRegion {
       assertThat(CallTap.failures())
           .allMatch(failure -> failure.contains("gateway-ask-region/1: us"));
       abroad.stop();
+      if (release.toString().equals(Release.SEVENTH.toString())) {
+        assertNewerReadsFail(workers.http("eu-1"), there);
+      }
       SixthTour.retireTheOtherRegion(workers);
 
       released.getOutputStream().close();
@@ -107,6 +111,22 @@ public final class MixedRegion {
     } finally {
       released.destroyForcibly().onExit().join();
     }
+  }
+
+  /** A host that ignored what it does not know would respond with the present, or with all. */
+  private static void assertNewerReadsFail(JsonHttp http, String key) {
+    String lots = "lot?index=by-price&prefix=" + key + "&equal=%5B1,2%5D";
+    for (String path :
+        List.of(
+            Features.path("counter", key + "c") + "/past?at=2020-01-01T00:00:00Z",
+            "/v1/entities/" + lots,
+            "/v1/entities/" + lots + "&count=true",
+            "/v1/aggregates/" + lots)) {
+      JsonHttp.Answer response = http.get(path);
+      assertThat(response.status()).as("%s: %s", path, response.body()).isEqualTo(503);
+    }
+    assertThat(http.get(Features.path("counter", key + "c") + "/history?states=true").status())
+        .isEqualTo(400);
   }
 
   private static boolean hostsAPartition(ConvergeNode node, String worker) {
