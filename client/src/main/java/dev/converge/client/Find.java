@@ -174,7 +174,9 @@ public final class Find {
   }
 
   Find grouping(int columns) {
-    return withoutStates().with("group", Integer.toString(columns));
+    // Groups have no other order, and a list screen has one query for its page and its total.
+    Find unsorted = parameters.containsKey("sort") ? without("sort").without("order") : this;
+    return unsorted.withoutStates().with("group", Integer.toString(columns));
   }
 
   /** Returns the query string, without the consistency level. */

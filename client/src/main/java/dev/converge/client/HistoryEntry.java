@@ -95,4 +95,9 @@ public final class HistoryEntry {
   public JsonNode json() {
     return json;
   }
+
+  @Override
+  public String toString() {
+    return "HistoryEntry" + json;
+  }
 }

@@ -425,9 +425,17 @@ public final class IndexQuery implements EntityQuery<IndexPage> {
     return !parts.conditions.isEmpty() || isSorted();
   }
 
-  @InternalApi
-  public boolean isSorted() {
+  private boolean isSorted() {
     return !parts.sortBy.isEmpty();
+  }
+
+  /** Returns this query without {@link #sortBy} and its direction. */
+  @InternalApi
+  public IndexQuery unsorted() {
+    return with(copy -> {
+      copy.isDescending &= !isSorted();
+      copy.sortBy = "";
+    });
   }
 
   /** Returns the conditions and the order of a query that {@link #checkedFor} has returned. */

@@ -34,7 +34,7 @@ public interface Indexes {
   /**
    * Returns the count, exact sum, minimum and maximum of the index's last column, for each group of
    * the matching entries. Waits and fails like {@link #count}, and takes O(entries of the page's
-   * groups). The query's limit and cursor apply to groups.
+   * groups). The query's limit and cursor apply to groups, and its sort column is ignored.
    *
    * @param groupBy the number of leading columns that form a group; 0 for one total
    */

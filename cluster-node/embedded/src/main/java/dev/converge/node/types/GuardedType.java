@@ -18,6 +18,7 @@ import dev.converge.pekko.EntityType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,15 @@ public final class GuardedType<C, E, S> implements HostedType<C, E, S> {
     return type instanceof GuardedType<?, ?, S> guarded
         ? keyed(guarded.served, state, isCodec)
         : KeyedJson.of(type, state, isCodec);
+  }
+
+  /** Returns whether the JSON of a type's states is derived from their classes. */
+  public static boolean isDerived(HostedType<?, ?, ?> type) {
+    return type instanceof GuardedType<?, ?, ?> guarded
+        ? isDerived(guarded.served)
+        : Stream.of(type.getClass().getMethods())
+            .filter(method -> method.getName().equals("state"))
+            .allMatch(method -> method.getDeclaringClass() == DerivedType.class);
   }
 
   /** Works like {@link DocumentType#hasExpired} for any type, also behind its guard. */

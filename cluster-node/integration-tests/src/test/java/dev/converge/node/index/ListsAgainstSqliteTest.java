@@ -175,7 +175,7 @@ class ListsAgainstSqliteTest {
         .as(name)
         .isEqualTo(expected);
     assertThat(jobs.count(sorted).toCompletableFuture().join()).as(name).isEqualTo(expected.size());
-    assertThat(jobs.aggregate(find, 1).toCompletableFuture().join().groups())
+    assertThat(jobs.aggregate(sorted, 1).toCompletableFuture().join().groups())
         .as(name)
         .map(shop ->
             shop.key().getFirst().asText()

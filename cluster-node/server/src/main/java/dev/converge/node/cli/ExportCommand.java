@@ -61,7 +61,9 @@ final class ExportCommand implements Callable<Integer> {
   @Parameters(
       index = "2..*",
       paramLabel = "VALUE",
-      description = "Value of a leading field. Put -- before a value that starts with a dash.")
+      description =
+          "Value of a leading field; '\"10115\"' is a string of digits. Put -- before"
+              + " a value that starts with a dash.")
   private List<String> values = new ArrayList<>();
 
   @Mixin private FindOptions find = new FindOptions();
@@ -92,7 +94,8 @@ final class ExportCommand implements Callable<Integer> {
   @Option(
       names = "--plain",
       description =
-          "Write CSV for the user of a spreadsheet, with plain headers, dates and amounts. It"
+          "Write CSV for the user of a spreadsheet, with a byte order mark, plain headers,"
+              + " dates and amounts. It"
               + " loses types, so it is not meant for an import.")
   private boolean isPlain;
 

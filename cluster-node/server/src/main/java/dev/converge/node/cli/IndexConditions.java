@@ -79,10 +79,20 @@ final class IndexConditions {
                 .formatted(condition.column(), condition.operator()));
       }
       String values =
-          condition.values().stream().map(IndexConditions::scalar).collect(Collectors.joining(","));
+          condition.values().stream()
+              .flatMap(it -> readings(it, condition.operator()))
+              .collect(Collectors.joining(","));
       operators.putRawValue(condition.operator(), new RawValue("[" + values + "]"));
     }
     return columns;
+  }
+
+  /** A bare 7 can be an amount or a code, and a list of codes must not lose some in silence. */
+  private static Stream<String> readings(String value, String operator) {
+    boolean isNumber = LITERAL.matcher(value).matches() && !Character.isLetter(value.charAt(0));
+    return isNumber && !operator.matches("[<>].*")
+        ? Stream.of(value, Json.text(value).toString())
+        : Stream.of(scalar(value));
   }
 
   private static Optional<Condition> parse(String argument) {
@@ -110,11 +120,22 @@ final class IndexConditions {
     return Stream.of(
             values.stream(),
             bounds(),
-            where.stream().flatMap(it -> parse(it).stream()).flatMap(it -> it.values().stream()))
+            where.stream()
+                .flatMap(it -> parse(it).stream())
+                .filter(it -> it.operator().matches("[<>].*"))
+                .flatMap(it -> it.values().stream()))
         .flatMap(Function.identity())
         .filter(value -> LITERAL.matcher(value).matches())
         .findFirst()
-        .map(value -> "Nothing matches. If " + value + " is a string, pass '\"" + value + "\"'.");
+        .map(value -> "Nothing matches. If " + value + " is a string, pass '\"" + value + "\"'.")
+        .or(() ->
+            values.stream()
+                .filter(it -> it.contains(","))
+                .findFirst()
+                .map(it ->
+                    "Nothing matches. "
+                        + it
+                        + " is one value; for several, use --where FIELD=A,B."));
   }
 
   /** Returns an argument as JSON. The node validates a string that the user has quoted. */

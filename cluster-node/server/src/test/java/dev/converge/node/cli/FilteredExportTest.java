@@ -4,16 +4,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.converge.engine.fold.EventContext;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.testing.Loopback;
+import dev.converge.pekko.Effect;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ReplicatedEntity;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -41,6 +47,30 @@ class FilteredExportTest {
       {"id":"o4","status":"void","total":99,"day":"2027-01-11"}
       """;
 
+  enum Status {
+    NEW,
+    APPROVED
+  }
+
+  record Expense(Status status, LocalDate day, BigDecimal amount, String centre) {}
+
+  private static final class Expenses extends ReplicatedEntity<Expense, Expense, Expense> {
+    @Override
+    public Expense emptyState() {
+      return new Expense(Status.NEW, LocalDate.EPOCH, BigDecimal.ZERO, "");
+    }
+
+    @Override
+    public Effect<Expense> onCommand(Expense state, Expense command) {
+      return Effect.persist(command);
+    }
+
+    @Override
+    public Expense onEvent(Expense state, Expense event, EventContext context) {
+      return event;
+    }
+  }
+
   @TempDir static Path folder;
   private static ConvergeNode node;
   private static String url;
@@ -51,13 +81,17 @@ class FilteredExportTest {
     String settings =
         """
         converge.security.without-token = operate
+        converge.indexes.expense.list = [status, day, amount, centre]
         converge.documents { order {}, copy {} }
         converge.indexes.order { list = [fields.status, fields.day, fields.total], tags = [fields.tags] }
         """;
     Path config =
         Files.writeString(
             folder.resolve("node.conf"), Loopback.closed(self, folder.resolve("data")) + settings);
-    node = ConvergeNode.start(ConfigLoader.load(config).node());
+    node =
+        ConvergeNode.builder(ConfigLoader.load(config))
+            .serve(EntityType.of("expense", Expenses::new))
+            .start();
     url = "http://" + self.http();
     Path orders = Files.writeString(folder.resolve("orders.jsonl"), ORDERS);
     assertThat(run("import", "order", orders.toString())).startsWith("0 ");
@@ -132,6 +166,45 @@ class FilteredExportTest {
   }
 
   @Test
+  void valuesAreReadAsTheStateHasThemOrRefused() {
+    for (String centre : List.of("007", "7", "1.10", "8")) {
+      assertThat(
+              run(
+                  "run",
+                  "expense",
+                  "e" + centre,
+                  "expense",
+                  "status=APPROVED",
+                  "day=2027-01-04",
+                  "amount:=100.50",
+                  "centre=" + centre))
+          .startsWith("0 ");
+    }
+
+    assertThat(run("find", "expense", "list", "--where", "centre=007,7,1.10", "--count"))
+        .startsWith("0 3");
+    assertThat(
+            run(
+                "find",
+                "expense",
+                "list",
+                "--where",
+                "centre!=7",
+                "--where",
+                "amount>=\"100\"",
+                "--where",
+                "day>=2027-01",
+                "--count"))
+        .startsWith("0 3");
+    assertThat(run("find", "expense", "list", "--where", "day>=04.01.2028"))
+        .contains("has ISO 8601 dates");
+    assertThat(run("find", "expense", "list", "--where", "amount=much")).contains("has numbers");
+    assertThat(run("find", "expense", "list", "approved")).contains("[\"NEW\",\"APPROVED\"]");
+    assertThat(run("export", "expense", "list", "--from", "2027-01-10"))
+        .contains("column 'status' has the values");
+  }
+
+  @Test
   void mistakesAreNamed() {
     String out = folder.resolve("mistake.csv").toString();
     assertThat(run("export", "order", "--where", "fields.total>1")).contains("Specify the INDEX");
@@ -141,8 +214,9 @@ class FilteredExportTest {
     assertThat(
             run("find", "order", "list", "--where", "fields.total=1", "--where", "fields.total=2"))
         .contains("separate several values with commas");
-    assertThat(run("find", "order", "list", "--where", "fields.status=7"))
+    assertThat(run("find", "order", "list", "--where", "fields.status>7"))
         .contains("If 7 is a string");
+    assertThat(run("find", "order", "list", "open,paid")).contains("use --where");
     assertThat(run("export", "order", "--columns", "id", "--format", "jsonl"))
         .contains("write CSV");
     assertThat(run("export", "order", "--decimal", "comma")).contains("require --plain");

@@ -11,8 +11,8 @@ import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import dev.converge.entity.internal.TypeCodecs.EntityClasses;
 import dev.converge.entity.internal.types.TypeGraph;
 import dev.converge.node.config.internal.IndexColumn;
-import dev.converge.node.entity.DerivedType;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.types.GuardedType;
 import dev.converge.pekko.EntityType;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +48,7 @@ final class IndexPaths {
     for (String path : paths) {
       List<String> steps = IndexColumn.parse(path).steps();
       String setting = "converge.indexes.%s.%s has the path %s".formatted(type.name(), name, path);
-      if (served == null || isDerived(served)) {
+      if (served == null || GuardedType.isDerived(served)) {
         Optional<String> mistake = stateClass(type).flatMap(state -> mistake(state, steps));
         if (mistake.isPresent()) {
           throw new IllegalArgumentException(
@@ -63,12 +63,6 @@ final class IndexPaths {
         }
       }
     }
-  }
-
-  private static boolean isDerived(HostedType<?, ?, ?> served) {
-    return Stream.of(served.getClass().getMethods())
-        .filter(method -> method.getName().equals("state"))
-        .allMatch(method -> method.getDeclaringClass() == DerivedType.class);
   }
 
   private static Optional<JavaType> stateClass(EntityType<?, ?, ?> type) {

@@ -157,14 +157,14 @@ public final class IndexService implements Indexes, AutoCloseable {
   @Override
   public CompletionStage<IndexGroups> aggregate(
       EntityType<?, ?, ?> type, IndexQuery query, int groupBy) {
-    return staged(() -> placement.aggregate(search(type, query), groupBy));
+    return staged(() -> placement.aggregate(search(type, query.unsorted()), groupBy));
   }
 
   /** Works like {@link Indexes#aggregate} among candidates, and reads the state of each match. */
   public CompletionStage<IndexGroups> aggregate(
       EntityType<?, ?, ?> type, IndexQuery query, int groupBy, Candidates among) {
     return staged(() -> {
-      Search search = search(type, query);
+      Search search = search(type, query.unsorted());
       Totals totals = new Totals(search.index(), search.query(), groupBy);
       return among(search, among, true, it -> it.aggregate(totals));
     });

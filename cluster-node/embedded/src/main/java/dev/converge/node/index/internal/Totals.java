@@ -100,9 +100,9 @@ final class Totals {
     this.groupBy = groupBy;
     this.limit = query.maxHits();
     this.query = query;
-    if (index.isText() || query.isDescending() || query.isSorted()) {
+    if (index.isText() || query.isDescending()) {
       throw new IllegalArgumentException(
-          "aggregates need an index of values, not of text, and have no other order than the index");
+          "aggregates need an index of values, not of text, and have no descending order");
     }
     if (groupBy < 0 || groupBy > columns) {
       throw new IllegalArgumentException(

@@ -15,6 +15,7 @@ import dev.converge.node.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 
 /** Converts the query parameters of a list to an {@link IndexQuery}, or to a 400 problem. */
 final class FindParameters {
@@ -56,7 +57,7 @@ final class FindParameters {
   }
 
   /** Returns the query, without the caller's scope and session. */
-  static IndexQuery query(Call call, IndexStatus index) {
+  static IndexQuery query(Call call, IndexStatus index, ColumnValues columns) {
     List<JsonNode> equal =
         call.query().containsKey("equal") ? values(call, "equal", true) : List.of();
     if (equal.size() > index.paths().size()) {
@@ -69,14 +70,21 @@ final class FindParameters {
     checkBounds(call, "to", "below", index, equal.size());
 
     IndexQuery query = searching(IndexQuery.by(index.name()), call, index);
-    for (JsonNode value : equal) {
-      query = with(query, "equal", value, IndexQuery::equal);
+    for (int i = 0; i < equal.size(); i++) {
+      int column = i;
+      query =
+          with(
+              query,
+              "equal",
+              equal.get(i),
+              (it, value) -> it.equal(columns.fit(column, value, false)));
     }
-    query = bounded(query, call, "from", IndexQuery::from);
-    query = bounded(query, call, "above", IndexQuery::above);
-    query = bounded(query, call, "to", IndexQuery::to);
-    query = bounded(query, call, "below", IndexQuery::below);
-    query = filtered(query, call, index);
+    UnaryOperator<JsonNode> bound = value -> columns.fit(equal.size(), value, true);
+    query = bounded(query, call, "from", (it, value) -> it.from(bound.apply(value)));
+    query = bounded(query, call, "above", (it, value) -> it.above(bound.apply(value)));
+    query = bounded(query, call, "to", (it, value) -> it.to(bound.apply(value)));
+    query = bounded(query, call, "below", (it, value) -> it.below(bound.apply(value)));
+    query = filtered(query, call, columns);
     if (call.query().containsKey("sort")) {
       query =
           with(
@@ -96,7 +104,7 @@ final class FindParameters {
   }
 
   /** Adds the conditions of {@code where}: for each column a value, a list, or some operators. */
-  private static IndexQuery filtered(IndexQuery unfiltered, Call call, IndexStatus index) {
+  private static IndexQuery filtered(IndexQuery unfiltered, Call call, ColumnValues values) {
     if (!call.query().containsKey("where")) {
       return unfiltered;
     }
@@ -124,10 +132,14 @@ final class FindParameters {
                 query,
                 "where",
                 each.getValue(),
-                (it, value) -> it.where(column.getKey(), each.getKey(), value));
+                (it, value) ->
+                    it.where(
+                        column.getKey(),
+                        each.getKey(),
+                        values.fit(column.getKey(), value, each.getKey().matches("[<>].*"))));
       }
     }
-    return with(query, "where", index.paths(), IndexQuery::checkedFor);
+    return with(query, "where", values.paths(), IndexQuery::checkedFor);
   }
 
   /** Adds the search that a text index requires, and that any other rejects. */

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.entity.internal.json.Numbers;
 import dev.converge.node.config.internal.IndexColumn;
+import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.NumbersAsText;
 import dev.converge.node.http.Problem;
@@ -21,13 +22,16 @@ import dev.converge.node.index.IndexQuery;
 import dev.converge.node.index.IndexStatus;
 import dev.converge.node.index.internal.Candidates;
 import dev.converge.node.json.Json;
+import dev.converge.node.types.GuardedType;
 import dev.converge.pekko.EntityType;
 import dev.converge.replica.threads.Failures;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -36,6 +40,7 @@ final class IndexReads {
   private final EntityHost entities;
   private final ListHost host;
   private final RuleCheck rules;
+  private final Map<String, JsonNode> schemas = new ConcurrentHashMap<>();
 
   IndexReads(EntityHost entities, ListHost host, RuleCheck rules) {
     this.entities = entities;
@@ -71,9 +76,10 @@ final class IndexReads {
    *
    * @param prefixes those of the ids that the caller requests and may read
    */
-  CompletionStage<HttpResponse> find(Call call, EntityType<?, ?, ?> type, List<String> prefixes) {
+  CompletionStage<HttpResponse> find(Call call, HostedType<?, ?, ?> hosted, List<String> prefixes) {
+    EntityType<?, ?, ?> type = hosted.type();
     IndexStatus index = requested(call, type);
-    IndexQuery query = query(call, index, prefixes);
+    IndexQuery query = query(call, hosted, index, prefixes);
     boolean isCount = FindParameters.flag(call, "count");
     boolean hasStates = FindParameters.flag(call, "states");
     return run(
@@ -89,7 +95,8 @@ final class IndexReads {
 
   /** Returns a page of groups with their aggregates; see {@link #find} for the prefixes. */
   CompletionStage<HttpResponse> aggregate(
-      Call call, EntityType<?, ?, ?> type, List<String> prefixes) {
+      Call call, HostedType<?, ?, ?> hosted, List<String> prefixes) {
+    EntityType<?, ?, ?> type = hosted.type();
     if (!call.query().containsKey("index")) {
       throw FindParameters.invalid(
           "index",
@@ -100,7 +107,7 @@ final class IndexReads {
       throw FindParameters.invalid(
           "index", "names a text index, which has no values to aggregate; use another index");
     }
-    IndexQuery query = query(call, index, prefixes);
+    IndexQuery query = query(call, hosted, index, prefixes);
     UnaryOperator<JsonNode> shown =
         NumbersAsText.isWanted(call) ? Numbers::asTexts : UnaryOperator.identity();
     int groupBy = call.number("group", 0, 0, index.paths().size());
@@ -113,8 +120,15 @@ final class IndexReads {
             host.aggregate(type, query, groupBy, among).thenApply(page -> groups(page, shown)));
   }
 
-  private static IndexQuery query(Call call, IndexStatus index, List<String> prefixes) {
-    IndexQuery scoped = FindParameters.query(call, index).prefixes(prefixes);
+  private IndexQuery query(
+      Call call, HostedType<?, ?, ?> type, IndexStatus index, List<String> prefixes) {
+    // A schema that was written by hand can be incomplete, so it proves nothing.
+    JsonNode schema =
+        schemas.computeIfAbsent(
+            index.type(), _ -> GuardedType.isDerived(type) ? type.stateSchema() : Json.object());
+    IndexQuery scoped =
+        FindParameters.query(call, index, new ColumnValues(schema, index.paths()))
+            .prefixes(prefixes);
     return EntityLevels.listSession(call)
         .map(token -> scoped.session(token, EntityLevels.limit(call)))
         .orElse(scoped);

@@ -73,7 +73,7 @@ public final class ListRoutes {
         "below",
         "where",
         "group");
-    return indexes.aggregate(call, type.type(), prefixes(call, type));
+    return indexes.aggregate(call, type, prefixes(call, type));
   }
 
   private static List<String> prefixes(Call call, HostedType<?, ?, ?> type) {
@@ -103,7 +103,7 @@ public final class ListRoutes {
         "count");
     List<String> prefixes = prefixes(call, type);
     if (call.query().containsKey("index")) {
-      return indexes.find(call, type.type(), prefixes);
+      return indexes.find(call, type, prefixes);
     }
     FindParameters.checkWithoutIndex(call);
     boolean hasStates = FindParameters.flag(call, "states");
