@@ -137,12 +137,10 @@ function showLost() {
     const row = document.importNode(/** @type {HTMLTemplateElement} */ (document.getElementById('loss')).content, true);
     const order = writes.findLast(({ type }) => type === 'order');
     find('strong', row).textContent = `Not saved: ${(order && client.draft(order))?.fields.items ?? 'an order'}`;
-    find('small', row).textContent =
-      cause.refusalCode === 'deleted' ? 'The head office has deleted it.' : (cause.why ?? '');
-    Object.assign(find('.retry', row), {
-      hidden: cause.refusalCode === 'deleted',
-      onclick: () => retry().catch(report),
-    });
+    const isDeleted = cause.refusalCode === 'deleted';
+    find('small', row).textContent = isDeleted ? 'The head office has deleted it.' : (cause.why ?? '');
+    find('.retry', row).onclick = () => retry().catch(report);
+    if (isDeleted) find('.retry', row).remove();
     find('.dismiss', row).onclick = () => dismiss().catch(report);
     return row;
   });

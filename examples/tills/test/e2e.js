@@ -78,6 +78,7 @@ test('a change that the head office undoes stays on the tills until one of them 
   await page.getByText('The head office has deleted it.').waitFor();
   await page.reload();
   await page.getByText(/Not saved: 2\s×\sLemonade/).waitFor();
+  assert.deepEqual(await page.locator('#lost button').allTextContents(), ['Discard']);
   await page.screenshot({ path: join(SCREENSHOTS, 'tills-lost.png'), fullPage: true });
   await checkPage(page, 'main');
   await press(page, 'Discard');
