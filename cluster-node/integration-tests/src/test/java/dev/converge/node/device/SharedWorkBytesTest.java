@@ -19,7 +19,7 @@ class SharedWorkBytesTest {
   private static final int NOTES = 20;
 
   /** What this workload took before gateways reported lost writes. */
-  private static final long WITHOUT_REPORTS = 1_000_000;
+  private static final long WITHOUT_REPORTS = 27_635;
 
   /** The defaults, but a write is sent after 10 ms instead of a second. */
   private static final Settings PROMPT =
