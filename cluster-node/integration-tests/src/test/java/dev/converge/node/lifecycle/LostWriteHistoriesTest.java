@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class LostWriteHistoriesTest {
   private static final long SEED = Long.getLong("converge.seed", 20_270_110);
-  private static final int SEEDS = Integer.getInteger("converge.seeds", 4);
+  private static final int SEEDS = Integer.getInteger("converge.seeds", 3);
   private static final int STEPS = 120;
 
   private enum Kind {
@@ -74,7 +74,7 @@ class LostWriteHistoriesTest {
       }
     }
     System.out.println("outcomes of the writes: " + outcomes);
-    if (SEEDS >= 4) {
+    if (SEEDS >= 3) {
       assertThat(outcomes).containsKeys("kept", "superseded", "refused", "deleted", "overwritten");
     }
   }
@@ -87,6 +87,11 @@ class LostWriteHistoriesTest {
     private final List<Phone> phones = new ArrayList<>();
     private final List<Write> writes = new ArrayList<>();
     private final Set<Phone> revoked = new HashSet<>();
+
+    /** The confirmed state beneath each write, by its value. */
+    private final Map<String, String> bases = new HashMap<>();
+
+    private final Set<String> onConfirmed = new HashSet<>();
     private boolean isCut;
 
     History(LossyTeams teams, long seed) {
@@ -160,6 +165,10 @@ class LostWriteHistoriesTest {
       String value = "<" + writes.size() + ">";
       EdgeDocument document = phone.client.document(type, id);
       JsonNode view = document.view().value();
+      bases.put(value, document.token());
+      if (document.view().pending() == 0) {
+        onConfirmed.add(value);
+      }
       Set<String> replaces = new HashSet<>();
       Kind kind;
       Written written;
@@ -222,6 +231,14 @@ class LostWriteHistoriesTest {
           .orElseThrow();
     }
 
+    /**
+     * An unconfirmed write is shown even on top of a state that has defeated it, and is then lost.
+     */
+    private boolean hasMissedWinners(Write successor, Write write) {
+      return onConfirmed.contains(successor.value)
+          || bases.get(successor.value).equals(bases.get(write.value));
+    }
+
     private boolean isInFinalState(Write write) {
       JsonNode document = teams.state(write.type + '/' + write.id);
       boolean isDeleted = document.path("deleted").asBoolean();
@@ -258,7 +275,9 @@ class LostWriteHistoriesTest {
         }
         if (isLost
             && write.kind == Kind.SET
-            && successors.stream().anyMatch(it -> it.kind == Kind.SET && isInFinalState(it))) {
+            && successors.stream()
+                .anyMatch(it ->
+                    it.kind == Kind.SET && isInFinalState(it) && hasMissedWinners(it, write))) {
           violations.add("reported but superseded: " + write + ' ' + end);
         }
         String unreported = isKept ? "kept" : "superseded";

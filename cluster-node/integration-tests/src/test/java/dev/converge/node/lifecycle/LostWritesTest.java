@@ -260,6 +260,7 @@ class LostWritesTest {
     Phone late = teams.phone("ivo", "i", "worker", 0);
     leaver.client.document("note", "i").set("state", "done");
     leaver.settle();
+    leaver.client.document("note", "i").set("refused", true);
     leaver.revoke();
     leaver.settle();
     late.client.document("note", "i").set("state", "cancelled");
@@ -267,7 +268,7 @@ class LostWritesTest {
     late.settle();
 
     leaver.settle();
-    assertThat(leaver.failed()).containsExactly("note safe overwritten");
+    assertThat(leaver.failed()).containsExactly("note safe overwritten", "note refused null");
     assertThat(leaver.firstFailed().command().toString()).contains("done");
   }
 

@@ -65,8 +65,8 @@ class OverwritesTest {
 
   private static Fate fate(DocumentEvent own, DocumentEvent other, CausalContext seen) {
     Overwrites overwrites = new Overwrites();
-    overwrites.add(applied(OWN, CausalContext.empty(), own), List.of(OWN));
-    overwrites.add(applied(OTHER, seen, other), null);
+    overwrites.add(applied(OWN, CausalContext.empty(), own), true);
+    overwrites.add(applied(OTHER, seen, other), false);
     Document.State state =
         Document.ifLast(
             Document.ifLast(TYPE.type().factory().apply("n").emptyState(), own, OWN), other, OTHER);
@@ -111,5 +111,22 @@ class OverwritesTest {
         .containsOnly(Fate.OVERWRITTEN);
     assertThat(concurrent(edit("set", "a", "1"), event("{'event':'deleted'}")))
         .isEqualTo(Fate.DELETED);
+  }
+
+  @Test
+  void an_author_who_has_seen_a_duplicate_of_the_winner_does_not_supersede_the_loser() {
+    Dot copy = Dot.of(ReplicaId.of("c"), 1);
+    Folded<DocumentEvent> again = applied(copy, CausalContext.empty(), edit("set", "a", "2"));
+    Overwrites overwrites = new Overwrites();
+    overwrites.add(applied(OWN, CausalContext.empty(), edit("set", "a", "1")), true);
+    overwrites.add(applied(OTHER, CausalContext.empty(), edit("set", "a", "2")), false);
+    overwrites.add(
+        new Folded<>(again.event(), Decision.discard("duplicate"), List.of(), OTHER, false), false);
+    overwrites.add(
+        applied(
+            Dot.of(ReplicaId.of("d"), 1), CausalContext.ofDots(OWN, copy), edit("set", "a", "3")),
+        false);
+    assertThat(overwrites.lost(TYPE.type().factory().apply("n").emptyState()))
+        .containsEntry(OWN, Fate.OVERWRITTEN);
   }
 }

@@ -68,10 +68,7 @@ final class WriteFates {
   void add(Folded<?> event) {
     WriteName name = nameOf(query, event.event().originId(), event.event().by());
     if (event.duplicateOf() != null) {
-      Write original = name == null ? null : writes.get(name);
-      if (original != null) {
-        original.events.add(event.dot());
-      }
+      overwrites.add(event, false);
       return;
     }
     Write write = name == null ? null : writes.computeIfAbsent(name, _ -> new Write());
@@ -84,7 +81,7 @@ final class WriteFates {
       write.isFollowed = isKnown && !Loss.SET_ASIDE.equals(write.code);
     }
     if (isKnown) {
-      overwrites.add(event, write != null && write.isFollowed ? write.events : null);
+      overwrites.add(event, write != null && write.isFollowed);
     } else if (event.effect().isPresent()) {
       Matcher undone = UNDOES.matcher(event.decision().why().orElse(""));
       while (undone.find()) {

@@ -47,30 +47,32 @@ public final class Overwrites {
   /** The deletions since the last update. */
   private final List<Seen> deletions = new ArrayList<>();
 
+  /** The event that counts, for each duplicate of a request. */
+  private final Map<Dot, Dot> originals = new HashMap<>();
+
   private record Seen(Dot dot, CausalContext context) {}
 
   private static final class Followed {
     final PathEdit edit;
 
-    /** The events of the write, which has several if it was sent to several nodes. */
-    final Collection<Dot> write;
+    final Dot write;
 
     Fate fate = Fate.KEPT;
     List<Dot> winners = List.of();
 
-    Followed(PathEdit edit, Collection<Dot> write) {
+    Followed(PathEdit edit, Dot write) {
       this.edit = edit;
       this.write = write;
     }
 
-    /** An author who has also seen the winners has not seen the value. */
+    /** An author who has also seen a winner has not seen the value. */
     boolean wasSeenBy(Seen later) {
       return isIn(later.context())
-          && (fate == Fate.KEPT || !winners.stream().allMatch(later.context()::contains));
+          && (fate == Fate.KEPT || winners.stream().noneMatch(later.context()::contains));
     }
 
     boolean isIn(CausalContext context) {
-      return write.stream().anyMatch(context::contains);
+      return context.contains(write);
     }
   }
 
@@ -83,21 +85,30 @@ public final class Overwrites {
   /**
    * Takes the next event in the total order.
    *
-   * @param write the events of its write, if that is to be followed; more may be added later
+   * @param isFollowed whether {@link #lost} is to report on it
    */
-  public void add(Folded<?> event, @Nullable Collection<Dot> write) {
+  public void add(Folded<?> event, boolean isFollowed) {
+    Dot original = event.duplicateOf();
+    if (original != null) {
+      originals.put(event.dot(), original);
+      return;
+    }
+    CausalContext context = event.event().context();
+    for (Map.Entry<Dot, Dot> copy : originals.entrySet()) {
+      context = context.contains(copy.getKey()) ? context.with(copy.getValue()) : context;
+    }
     Object effect = event.effect().map(Overwrites::change).orElse(null);
     List<PathEdit> applied = edits(effect);
-    Seen seen = new Seen(event.dot(), event.event().context());
+    Seen seen = new Seen(event.dot(), context);
     if (applied.contains(DELETION)) {
       deletions.add(seen);
     } else if (!applied.isEmpty()) {
       update(effect, applied, seen);
     }
-    if (write != null) {
+    if (isFollowed) {
       Map<String, JsonNode> result = PathEdits.apply(Map.of(), applied);
       for (PathEdit edit : edits(change(event.event().payload()))) {
-        Followed followed = new Followed(edit, write);
+        Followed followed = new Followed(edit, event.dot());
         if (!applied.contains(edit) && !(effect instanceof Written && holds(result, edit))) {
           followed.fate = Fate.DROPPED;
           followed.winners = event.concurrentWith();
@@ -199,7 +210,7 @@ public final class Overwrites {
   }
 
   /**
-   * Returns the fate of each write that is not {@link Fate#KEPT}, by its first event. Call it once.
+   * Returns the fate of each write that is not {@link Fate#KEPT}, by its event. Call it once.
    *
    * @param state the entity's state after the last event
    */
@@ -219,7 +230,7 @@ public final class Overwrites {
         boolean isPresent =
             it.edit.equals(DELETION) ? isDeleted : !isDeleted && holds(present, it.edit);
         if (!delete(it) && it.fate != Fate.KEPT && !isPresent) {
-          lost.merge(it.write.iterator().next(), it.fate, (a, b) -> Collections.max(List.of(a, b)));
+          lost.merge(it.write, it.fate, (a, b) -> Collections.max(List.of(a, b)));
         }
       }
     }

@@ -9,7 +9,9 @@ import dev.converge.edge.protocol.WriteName;
 import dev.converge.edge.protocol.internal.Capabilities;
 import dev.converge.edge.protocol.internal.Loss;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Records which accepted writes are lost. A gateway reports that by itself along with the states
@@ -70,20 +72,27 @@ final class Losses {
 
   /** Checks the lost writes, and those to entities that have left, whenever their age doubles. */
   static void checkDue(SyncStep step) {
+    Map<EntityName, Queued> newest = new HashMap<>();
     for (Queued write : step.queue.done()) {
-      if (write.place() != null
-          && doublings(step.now.wall() - write.lastTry())
-              > doublings(step.lastSync - write.lastTry())
-          && (write.hasLoss() || hasLeft(step, write))) {
+      if (write.hasLoss() && isDue(step, write)) {
         check(step, write.entity());
+      } else if (write.place() != null && hasLeft(step, write.entity())) {
+        newest.put(write.entity(), write);
       }
     }
+    newest.values().stream()
+        .filter(write -> isDue(step, write))
+        .forEach(write -> check(step, write.entity()));
   }
 
-  private static boolean hasLeft(SyncStep step, Queued write) {
-    TrackedEntity tracked = step.entities.get(write.entity());
-    return (tracked == null || !tracked.hasState())
-        && write.equals(step.queue.last(write.entity()));
+  private static boolean hasLeft(SyncStep step, EntityName name) {
+    TrackedEntity tracked = step.entities.get(name);
+    return tracked == null || !tracked.hasState();
+  }
+
+  private static boolean isDue(SyncStep step, Queued write) {
+    return doublings(step.now.wall() - write.lastTry())
+        > doublings(step.lastSync - write.lastTry());
   }
 
   private static int doublings(long age) {
