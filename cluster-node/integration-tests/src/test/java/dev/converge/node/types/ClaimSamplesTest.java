@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The claims of docs/linearizable.md, whose excerpts {@code TutorialTest} compares. */
+@Tag("integration")
 class ClaimSamplesTest {
   private static final EntityType<Named, Named, Names> ACCOUNT =
       EntityType.<Named, Named, Names>of("account", Account::new)
@@ -71,7 +72,6 @@ class ClaimSamplesTest {
   }
 
   @Test
-  @Tag("integration")
   void aRenamedAccountHoldsItsNewNameAndReleasesTheOldOne(@TempDir Path folder) {
     try (ClockedCluster cluster =
         new ClockedCluster(folder, 1, TestClock.inThePast(), () -> DatabaseConfig.DEFAULT)) {
