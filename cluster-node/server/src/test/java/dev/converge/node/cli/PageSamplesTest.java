@@ -66,19 +66,44 @@ class PageSamplesTest {
     try (ConvergeNode node = nodeWith(String.join("", blocks("queries", "hocon"))).start();
         ConvergeClient client = ConvergeClient.of(URI.create(url))) {
       await().atMost(Duration.ofMinutes(1)).until(node::isReady);
-      for (String index : List.of("by-customer", "revenue")) {
+      for (String index : List.of("by-customer", "revenue", "list")) {
         await()
             .atMost(Duration.ofMinutes(1))
             .untilAsserted(() -> converge("find", "order", index, "--url", url));
       }
       List<String> scripts = blocks("queries", "sh by hand");
-      assertThat(scripts).hasSize(4);
+      assertThat(scripts).hasSize(5);
       runCommands(scripts.get(0));
       assertThat(shell(scripts.get(1))).contains("\"o2\"").doesNotContain("\"o1\"", "\"o3\"");
-      assertThat(shell(scripts.get(2)))
+      assertThat(shell(scripts.get(3)))
           .isEqualToIgnoringWhitespace(blocks("queries", "json").get(0));
       runJavaSamples(node, client);
+      runFilterSamples(scripts.get(2).split("\n\n"), client);
     }
+  }
+
+  private void runFilterSamples(String[] commands, ConvergeClient client) throws Exception {
+    String order =
+        "converge run order %s patch fields.shop=oslo fields.placedAt=2027-01-05 fields.status=%s fields.total:=%s\n";
+    runCommands(
+        order.formatted("a", "open", 100)
+            + order.formatted("b", "paid", 250)
+            + order.formatted("c", "void", 300)
+            + order.formatted("d", "open", 99));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() -> assertThat(shell(commands[0])).contains("[\"b\",\"a\"]"));
+    runCommands(commands[1].replace("'", "") + "# b\n# a\n");
+
+    Find week =
+        Find.by("list")
+            .equal("oslo")
+            .equal(List.of("open", "paid"))
+            .from("2027-01-04")
+            .below("2027-01-11");
+    Find largest = week.where("fields.total", ">=", 100).sortBy("fields.total").descending();
+    assertThat(client.entities("order").find(largest).toCompletableFuture().join().ids())
+        .containsExactly("b", "a");
   }
 
   /** Runs each command, and compares its output with the comments after it. */
